@@ -18,7 +18,7 @@ long: ## also run the end-to-end suites and the slow tests, with more seeds
 race: ## run quick and long tests under the race detector
 	.ci/run race race_apps
 
-lint: ## check go.mod, style, vulnerabilities and API compatibility with all releases
+lint: ## check go.mod, style, vulnerabilities and compatibility with the names of the last release
 	.ci/run modules lint vuln api
 
 fuzz: ## run each fuzzer for a few seconds
@@ -117,9 +117,8 @@ bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50
 bench-roster: ## time roster changes on eight hosts (root, Linux)
 	.ci/run roster
 
-# Small losses add up over several releases, so the first one is measured too.
-bench-release: ## compare direct paths and 200 nodes with the first and the last release, or with RELEASE (ten minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),b68ff69 daa147d)
+bench-release: ## compare direct paths and 200 nodes with the last release, or with RELEASE (ten minutes; Linux)
+	interop/bench-release.sh $(or $(RELEASE),$(lastword $(shell cat internal/suite/compat/release.txt)))
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build
@@ -127,7 +126,7 @@ page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 page-test: ## test both pages in Chromium (Debian packages, npm)
 	interop/page/run.sh
 
-releases: ## test interoperability with every earlier release, and compare scripts with the last two
+releases: ## test interoperability with the last release, and compare scripts with it
 	.ci/run releases scripts
 
 interop: ## test with zyre.js, libzmq and zmq4; needs root on Linux

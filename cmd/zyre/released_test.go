@@ -1,38 +1,20 @@
 package main
 
 import (
-	"flag"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/internal/suite/compat"
 )
 
-var released = flag.Bool("released", false, "after a release: add to the list that TestReleased compares with")
-
-// TestReleased fails if a command or flag of any release is missing, or if a flag now
-// needs a value. The list has a line for each released form of a command.
+// TestReleased fails if a command or flag of the last release is missing, or if a flag now needs a value.
 func TestReleased(t *testing.T) {
-	const file = "testdata/released.txt"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	then := strings.Split(strings.TrimSpace(string(text)), "\n")
-	if *released {
-		then = append(then, commandLine(newRoot(), false)...)
-		slices.Sort(then)
-		then = slices.Compact(then)
-		if err := os.WriteFile(file, []byte(strings.Join(then, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, gone := range missing(then, commandLine(newRoot(), true)) {
-		t.Errorf("released, and gone: %s", gone)
-	}
+	promised := compat.Promised(t, "testdata/released.txt", func() []string { return commandLine(newRoot(), false) })
+	compat.Check(t, "../..", compat.CommandLine, missing(promised, commandLine(newRoot(), true)))
 }
 
 func TestMissingFindsCommandsAndFlags(t *testing.T) {

@@ -14,9 +14,6 @@ import (
 	"strings"
 )
 
-// releasedList is the surface of all releases.
-const releasedList = "internal/suite/tidy/testdata/released.txt"
-
 // variable matches environment variables. Those that are set for a child process end in "=".
 var variable = regexp.MustCompile(`^"((?:ZYRE|ZSYS)_[A-Z0-9_]+=?|NO_COLOR)(?:%[a-z])?"$`)
 
@@ -76,9 +73,10 @@ func surfaceOwners(f *GoFile) []string {
 	return []string{topDir}
 }
 
-// Lost reports the lines of a released surface that are missing from t. Added fields are allowed.
-func Lost(t *Tree, released []string) []Finding {
-	var found []Finding
+// Lost returns the lines of a released surface whose names are missing from t, or are no longer in one type. Added
+// fields are allowed.
+func Lost(t *Tree, released []string) []string {
+	var found []string
 	now := Surface(t)
 	for _, line := range released {
 		name, fields, _ := strings.Cut(line, ": ")
@@ -87,7 +85,7 @@ func Lost(t *Tree, released []string) []Finding {
 			return haveName == name && containsAll(strings.Fields(haveFields), strings.Fields(fields))
 		})
 		if !kept {
-			found = append(found, t.whole(releasedList, "released names were removed, or are no longer in the same type: %s", line))
+			found = append(found, line)
 		}
 	}
 	return found

@@ -1,38 +1,48 @@
 package tidy
 
 import (
-	"flag"
 	"os"
-	"path"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
+
+	"github.com/zyremesh/go-zyre/internal/suite/compat"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
-var released = flag.Bool("released", false, "after a release: add to the list that TestReleased compares with")
-
-// TestReleased fails if an environment variable or a JSON field of any release is missing.
+// TestReleased fails if an environment variable or a JSON field that the last release's manual shows is missing.
 func TestReleased(t *testing.T) {
 	t.Parallel()
 	tree, err := repository()
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := path.Join(root, releasedList)
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	then := strings.Split(strings.TrimSpace(string(text)), "\n")
-	if *released {
-		then = append(then, Surface(tree)...)
-		slices.Sort(then)
-		then = slices.Compact(then)
-		if err := os.WriteFile(file, []byte(strings.Join(then, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
+	promised := compat.Promised(t, "testdata/released.txt", func() []string {
+		return shownIn(check.Must(compat.ReadManual(os.DirFS(root))), Surface(tree))
+	})
+	compat.Check(t, root, compat.EnvAndFields, Lost(tree, promised))
+}
+
+// shownIn reduces a surface to the variables and fields that a manual shows.
+func shownIn(manual *compat.Manual, surface []string) (shown []string) {
+	for _, line := range surface {
+		if name, isVariable := strings.CutPrefix(line, "env "); isVariable && manual.ShowsVariable(strings.TrimSuffix(name, "=")) {
+			shown = append(shown, line)
+		}
+		owner, all, _ := strings.Cut(line, ": ")
+		fields := slices.DeleteFunc(strings.Fields(all), func(name string) bool { return !manual.ShowsField(name) })
+		if len(fields) > 0 {
+			shown = append(shown, owner+": "+strings.Join(fields, " "))
 		}
 	}
-	report(t, Lost(tree, then))
+	return shown
+}
+
+func TestOnlyShownVariablesAndFieldsArePromised(t *testing.T) {
+	manual := check.Must(compat.ReadManual(fstest.MapFS{"doc.go": {}, "README.md": {Data: []byte("ZYRE_FILE has the `name`.")}}))
+	got := shownIn(manual, []string{"env ZYRE_FILE=", "env ZYRE_HIDDEN", "json cmd: name probe", "json cmd: probe"})
+	check.Equal(t, "shown", strings.Join(got, ", "), "env ZYRE_FILE=, json cmd: name")
 }
 
 func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
@@ -72,7 +82,5 @@ func TestLostFindsVariablesAndFields(t *testing.T) {
 		"zyre/a.go":           "package zyre\n\ntype Report struct {\n\tID, Name string `json:\"id\"`\n}\n",
 		"cmd/internal/b/b.go": "package b\n\ntype Line struct {\n\tType string `json:\"type\"`\n\tName string `json:\"name\"`\n\tMore int `json:\"more\"`\n}\n",
 	}
-	finds(t, Lost(treeOf(t, now), surface),
-		releasedList+": released names were removed, or are no longer in the same type: env ZYRE_INTERFACE",
-		releasedList+": released names were removed, or are no longer in the same type: json zyre.Report: id peers")
+	check.Equal(t, "lost", strings.Join(Lost(treeOf(t, now), surface), ", "), "env ZYRE_INTERFACE, json zyre.Report: id peers")
 }

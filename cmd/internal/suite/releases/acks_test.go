@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-// lostInFlight is far more than the 128 KiB that a session without acknowledgments can send again.
+// lostInFlight is the number of bytes that the sender must repeat.
 const lostInFlight = 1 << 20
 
 // TestAcknowledgmentsBetweenReleases has a sender that runs a, and a receiver that runs b. Their connection
@@ -51,9 +51,9 @@ func TestAcknowledgmentsBetweenReleases(t *testing.T) {
 			m.Error("the messages did not pass the proxy")
 		}
 	}
-	t.Run("open", func(t *testing.T) { bothWays(t, "acknowledgments", send) })
+	t.Run("open", func(t *testing.T) { bothWays(t, send) })
 	t.Run("encrypted", func(t *testing.T) {
-		bothWays(t, "acknowledgments", func(m *mesh, a, b string) {
+		bothWays(t, func(m *mesh, a, b string) {
 			m.encrypt()
 			send(m, a, b)
 		})

@@ -9,7 +9,7 @@ import (
 
 // The image is large enough for receivers to pass it on to each other.
 func TestReleasedReceiversObeyBatches(t *testing.T) {
-	eachRelease(t, "roll-out", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		for _, name := range []string{"a", "b", "c", "other"} {
 			m.join(old, "receive", name, "--name="+name, "--", "sh", "-c", `printf x >> flashed; grep -q good`)
 		}

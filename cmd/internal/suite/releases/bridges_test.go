@@ -14,7 +14,7 @@ import (
 // TestVerifiedBridgesBetweenReleases has an active bridge that runs a, and a successor with a lower ID that runs b. In
 // a roster mesh, a bridge yields only to a peer whose ID and key it has seen in a report at the server.
 func TestVerifiedBridgesBetweenReleases(t *testing.T) {
-	bothWays(t, "verified bridges", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "gateway")
 		hub := fmt.Sprint("127.0.0.1:", hosttest.FreePort(m))

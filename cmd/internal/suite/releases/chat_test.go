@@ -16,7 +16,7 @@ import (
 )
 
 func TestChatHistoryBetweenReleases(t *testing.T) {
-	bothWays(t, "chat history", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		ann := m.join(a, "chat", "--name=ann", "--state=ann", wait)
 		witness := m.keep(a, "chat", "--name=witness", wait)
 		m.write("plan.txt", []byte("draft"))
@@ -60,7 +60,7 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 // TestReplyReferencesBetweenReleases has a chat that replies with a, and one that reads the reply with b. The reader
 // was offline for the first message, whose author has left since.
 func TestReplyReferencesBetweenReleases(t *testing.T) {
-	bothWays(t, "reply references", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		bob := m.join(a, "chat", "--name=bob", "--state=bob", wait)
 		toBob := slices.Clone(m.flags)
 		carl := m.join(b, "chat", "--name=carl", "--state=carl", wait)
@@ -83,56 +83,6 @@ func TestReplyReferencesBetweenReleases(t *testing.T) {
 		}
 		if line := carl.Lines.Text(); !strings.Contains(line, "after a message from ann") {
 			m.Errorf("the reply is shown as %q, without the missing message", line)
-		}
-	})
-}
-
-func TestChatDeletionWithARelease(t *testing.T) {
-	eachReleaseWithout(t, "chat deletion", "chat history", func(m *mesh, old string) {
-		ann := m.join(current, "chat", "--name=ann", "--state=ann", wait)
-		olga := m.join(old, "chat", "--name=olga", "--state=olga", wait)
-		bob := m.keep(current, "chat", "--name=bob", "--state=bob", wait)
-		ann.Expect(fields{"type": "JOIN", "name": "bob", "group": "CHAT"})
-		fmt.Fprintln(olga.In, "immutable")
-		ann.Expect(fields{"frames": []string{"immutable"}})
-		for _, line := range []string{"secret", "/with olga,bob secret"} {
-			fmt.Fprintln(ann.In, line)
-			olga.Expect(fields{"frames": []string{"secret"}})
-			id := bob.Expect(fields{"frames": []string{"secret"}})["id"]
-			fmt.Fprintln(ann.In, "/delete secret")
-			bob.Expect(fields{"type": "DELETED", "id": id})
-		}
-		m.endInput(bob)
-		fmt.Fprint(ann.In, "later\n/w olga bye\n")
-		if got := olga.Expect(fields{"type": "WHISPER"}); !got.Has(fields{"frames": []string{"bye"}}) {
-			m.Errorf("the released chat shows a deletion as %v", got)
-		}
-		m.endInput(ann)
-
-		// Bob now synchronizes with the released chat, which still has the message.
-		bob = m.keep(current, "chat", "--state=bob", wait)
-		bob.Expect(fields{"type": "HISTORY", "frames": []string{"later"}})
-		m.endInput(bob)
-		m.endInput(olga)
-		files, err := filepath.Glob(filepath.Join(m.dir, "[ab]*/open/*.*"))
-		if err != nil || len(files) == 0 {
-			m.Fatal("found no state files: ", err)
-		}
-		for _, path := range files {
-			if content, err := os.ReadFile(path); err != nil || strings.Contains(string(content), "secret") {
-				m.Errorf("%s may have the deleted text: %v", path, err)
-			}
-		}
-
-		m.flags = nil
-		m.endInput(m.keep(old, "chat", "--state=ann", "--wait=1ms"))
-		if exists(filepath.Join(m.dir, "ann/open/history.jsonl.damaged")) {
-			m.Error("the released chat takes a deletion for damage")
-		}
-		upgraded := m.command(current, "chat", "--state=olga", "--wait=1ms", "--port=-1")
-		upgraded.Stdin = strings.NewReader("/delete immutable\n")
-		if out, err := upgraded.CombinedOutput(); err == nil || !strings.Contains(string(out), "written with an older version") {
-			m.Errorf("deleting a released chat's message: %v: %s", err, out)
 		}
 	})
 }

@@ -16,9 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// An instance of an older release does not mark its 404, so the caller has to probe it before moving on.
 func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
-	eachRelease(t, "call", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		released := m.join(old, "serve", "users.get", "--", "cat")
 		upgraded := m.join(current, "serve", "users.put", "--", "cat")
 		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{released.Endpoint, upgraded.Endpoint}})
@@ -37,7 +36,7 @@ func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
 // TestInterruptedCallsBetweenReleases has instances that run a, and a caller that runs b. The first instance that
 // gets the call never answers it, and is shut down.
 func TestInterruptedCallsBetweenReleases(t *testing.T) {
-	bothWays(t, "interrupted calls", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		const handler = `if mkdir taken; then echo "$0 is busy" >first; exec sleep 60; fi; printf moved`
 		instances := map[string]*hosttest.Process{}
 		for _, name := range []string{"ann", "bob"} {

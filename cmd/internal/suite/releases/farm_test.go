@@ -38,12 +38,11 @@ type jobLine struct {
 }
 
 // TestFarmOnFiveHosts runs tests of this repository on three workers, and kills one. The fifth host
-// has a released worker. It needs root, and is skipped without.
+// has a released worker without a workspace. It needs root, and is skipped without.
 func TestFarmOnFiveHosts(t *testing.T) {
-	if *programs == "" {
-		t.Skip("needs the released programs: run make releases")
-	}
+	old := released(t)
 	hosts := newHosts(t, "desk", "w1", "w2", "w3", "old")
+	secret := sharePassphrase(hosts)
 	desk := hosts["desk"]
 	src := desk.path("src")
 	copyTree := "mkdir $1 && git ls-files -zco --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C $1"
@@ -54,18 +53,14 @@ func TestFarmOnFiveHosts(t *testing.T) {
 
 	workers := map[string]*exec.Cmd{}
 	for _, name := range []string{"w1", "w2", "w3"} {
-		workers[name] = hosts[name].withGo(append([]string{current, "serve", "test", "--name", name, "--workspace", "jobs", "--"}, goTest...)...)
+		workers[name] = hosts[name].withGo(append([]string{current, "serve", "test", "--name", name, "--workspace", "jobs", secret, "--"}, goTest...)...)
 		check.NoError(t, workers[name].Start())
 		t.Cleanup(func() { workers[name].Wait() })
 	}
-	if old := filepath.Join(*programs, lastWithoutRoster); exists(old) {
-		hosts["old"].keep(old, "serve", "test", "--json", "--", "touch", "ran")
-	} else {
-		t.Run("old worker", func(t *testing.T) { t.Skip(needsEarlier) }) // so that CI lists what is missing
-	}
+	hosts["old"].keep(old, "serve", "test", "--json", secret, "--", "touch", "ran")
 	check.NoError(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
 
-	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", wait)
+	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", secret, wait)
 	call.Stdin = strings.NewReader(packages)
 	out, err := call.StdoutPipe()
 	check.NoError(t, err)

@@ -20,7 +20,7 @@ import (
 
 // TestChangingFilesBetweenReleases has a server that runs a, and a client that runs b.
 func TestChangingFilesBetweenReleases(t *testing.T) {
-	bothWays(t, "changing files", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "source"), 0o700))
 		endpoint := m.serveSource(a)
 		hosttest.Start(m.T, m.command("sh", "-c", "while echo line >>source/growing; do sleep 0.05; done"))
@@ -35,7 +35,7 @@ func TestChangingFilesBetweenReleases(t *testing.T) {
 // The client has all files but the last. Its limit makes it list each in a part of its own, which the command would do
 // only beyond 12 MiB.
 func TestAReleasedServerReadsAListInParts(t *testing.T) {
-	eachRelease(t, "lists in parts", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "source"), 0o700))
 		inbox := memstore.New(memstore.Options{})
 		for _, name := range []string{"a", "b", "c"} {

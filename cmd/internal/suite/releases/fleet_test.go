@@ -27,7 +27,7 @@ func (m *mesh) createRoster(program string, members ...string) {
 
 // TestFleetCodesBetweenReleases has an owner that starts with a, and devices that run b.
 func TestFleetCodesBetweenReleases(t *testing.T) {
-	bothWays(t, "fleet codes", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a)
 		invite := []string{"roster", "invite", "lamp", "--count=2", "--role=sensor", "--roster=office"}
@@ -53,7 +53,7 @@ func TestFleetCodesBetweenReleases(t *testing.T) {
 }
 
 func TestAReleasedDeviceJoinsWithAnExtendedCode(t *testing.T) {
-	eachRelease(t, "fleet codes", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		m.useBeacons()
 		m.createRoster(old)
 		var codes []string
@@ -72,7 +72,7 @@ func TestAReleasedDeviceJoinsWithAnExtendedCode(t *testing.T) {
 
 // TestExtendedCodesBetweenReleases has an owner that uses up an invitation with a, and extends it with b.
 func TestExtendedCodesBetweenReleases(t *testing.T) {
-	bothWays(t, "extended codes", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a)
 		inviter := m.start(a, "roster", "invite", "lamp", "--count=1", "--roster=office")
@@ -88,7 +88,7 @@ func TestExtendedCodesBetweenReleases(t *testing.T) {
 // TestRunningVersionsBetweenReleases has a recorder and a publisher that run a, and a device and a reader that run b.
 // Each install, and so each reinstall, adds a letter to the running version.
 func TestRunningVersionsBetweenReleases(t *testing.T) {
-	bothWays(t, "running versions", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		m.write("fw", []byte("x"))
@@ -109,7 +109,7 @@ func TestRunningVersionsBetweenReleases(t *testing.T) {
 // TestPresentedRostersBetweenReleases has a gateway that runs a, and a device that runs b. The device was added after
 // the gateway, and the owner runs no node.
 func TestPresentedRostersBetweenReleases(t *testing.T) {
-	bothWays(t, "presented rosters", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "gateway", "lamp")
 		gateway := m.keep(a, "listen", "--roster=gateway")
@@ -121,7 +121,7 @@ func TestPresentedRostersBetweenReleases(t *testing.T) {
 
 // TestRecordersBetweenReleases has a recorder and a publisher that run a, and a device and a reader that run b.
 func TestRecordersBetweenReleases(t *testing.T) {
-	bothWays(t, "recorders", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		recorder := m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
@@ -149,7 +149,7 @@ func TestRecordersBetweenReleases(t *testing.T) {
 
 // TestRefusedUpdatesBetweenReleases has a recorder that runs a, and a device that runs b, and then a.
 func TestRefusedUpdatesBetweenReleases(t *testing.T) {
-	bothWays(t, "recorders", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
@@ -162,19 +162,11 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 		if err := publish(strings.Repeat("large", 100)).Wait(); err == nil {
 			m.Error("a roll-out that does not fit has succeeded")
 		}
-		if m.has(b, "refused updates") {
-			m.awaitText("fleet.jsonl", `"refused"`)
-		} else {
-			m.awaitText("fleet.jsonl", `"inboxes"`) // an older device lists no refusal
-		}
+		m.awaitText("fleet.jsonl", `"refused"`)
 		lamp.Signal(os.Interrupt)
 		lamp.Finish()
-		var unknown any
-		if !m.has(a, "refused updates") || !m.has(b, "refused updates") {
-			unknown = "release"
-		}
-		if row := m.recordedLamp(current); row["unknown"] != unknown {
-			m.Errorf("got %v, want %v as the reason for an unknown state", row, unknown)
+		if row := m.recordedLamp(b); row["unknown"] != nil {
+			m.Errorf("got %v, want a device whose state is known", row)
 		}
 
 		// The other program continues with the same inbox.
@@ -186,7 +178,7 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 // TestStandingOffersBetweenReleases has a recorder and a device that run a, and a publisher and a reader that run b.
 // The device misses a version while it is offline.
 func TestStandingOffersBetweenReleases(t *testing.T) {
-	bothWays(t, "standing offers", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
@@ -209,7 +201,7 @@ func TestStandingOffersBetweenReleases(t *testing.T) {
 // TestFallbacksBetweenReleases has a recorder that runs a, and a device that runs b. The recorder starts after the
 // fallback, so it depends on the device's report.
 func TestFallbacksBetweenReleases(t *testing.T) {
-	bothWays(t, "fallbacks", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		m.write("fw", []byte("update"))
@@ -229,7 +221,7 @@ func TestFallbacksBetweenReleases(t *testing.T) {
 
 // TestRestoredGatewaysBetweenReleases has a device and a recorder that run a, and a publisher that runs b.
 func TestRestoredGatewaysBetweenReleases(t *testing.T) {
-	bothWays(t, "restored gateways", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		m.createRoster(a, "lamp")
 		m.keep(a, "receive", "inbox", "--roster=lamp", "--", "true")

@@ -4,6 +4,7 @@ package releases
 
 import (
 	"context"
+	"crypto/rand"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -50,6 +51,20 @@ func newHosts(t *testing.T, names ...string) map[string]*host {
 		hosts[name] = h
 	}
 	return hosts
+}
+
+// sharePassphrase gives the hosts one passphrase, and returns the flag that makes a node use it.
+func sharePassphrase(hosts map[string]*host) string {
+	secret := rand.Text()
+	for _, h := range hosts {
+		h.write("secret", secret)
+	}
+	return "--secret-file=secret"
+}
+
+func (h *host) write(name, content string) {
+	h.t.Helper()
+	check.NoError(h.t, os.WriteFile(h.path(name), []byte(content), 0o600))
 }
 
 func (h *host) path(name string) string { return filepath.Join(h.home, name) }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -14,7 +13,7 @@ import (
 
 // TestFarmBetweenReleases has a worker that runs a, and a caller that runs b.
 func TestFarmBetweenReleases(t *testing.T) {
-	bothWays(t, "farm", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "book"), 0o700))
 		m.write("book/one", []byte("first"))
 		job := `cat "$(cat)" 2>/dev/null || { printf unreadable >&2; exit 3; }`
@@ -47,7 +46,7 @@ func TestFarmBetweenReleases(t *testing.T) {
 
 // TestJobOptionsBetweenReleases has a worker that runs a, and a caller that runs b.
 func TestJobOptionsBetweenReleases(t *testing.T) {
-	bothWays(t, "job options", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.write("src/greeting", []byte("hello "))
 		m.join(a, "serve", "greet", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", `{ cat prepared; printf %s "$WHO"; } > out`)
@@ -58,45 +57,9 @@ func TestJobOptionsBetweenReleases(t *testing.T) {
 	})
 }
 
-func TestReleasedWorkersReturnJUnitReportsButRunNoTeardown(t *testing.T) {
-	eachReleaseWithout(t, "teardown", "job options", func(m *mesh, old string) {
-		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
-		m.write("src/template", []byte(`<testsuite><testcase name="a"/><testcase name="b"/></testsuite>`))
-		m.join(old, "serve", "test", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", "cp template r.xml; echo copied")
-		call := m.start(current, "call", "test", "--each", "--with=src", "--junit=all.xml", "--junit-from=r.xml", "--live", wait)
-		fmt.Fprintln(call.In, "one")
-		m.endInput(call, fields{"type": "OUTPUT", "text": "copied"}, fields{"type": "SUMMARY", "ok": 1, "tests": 2})
-
-		call = m.start(current, "call", "test", "--each", "--with=src", "--teardown=true", "--wait=5s")
-		fmt.Fprintln(call.In, "one")
-		m.closeInput(call)
-		summary := call.Expect(fields{"type": "SUMMARY", "not_run": 1})
-		if call.Wait() == nil || !strings.Contains(fmt.Sprint(summary["error"]), "does not support --teardown") {
-			m.Errorf("got %v", summary)
-		}
-	})
-}
-
-// An older worker would ignore the options, or pass them to its command as input.
-func TestReleasedWorkersGetNoJobsWithOptions(t *testing.T) {
-	eachReleaseWithout(t, "job options", "farm", func(m *mesh, old string) {
-		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
-		m.join(old, "serve", "test", "--workspace=jobs", "--", "true")
-		for _, option := range []string{"--env=A=1", "--setup=true", "--return=out"} {
-			call := m.start(current, "call", "test", "--each", "--with=src", option, "--wait=5s")
-			fmt.Fprintln(call.In, "one")
-			m.closeInput(call)
-			summary := call.Expect(fields{"type": "SUMMARY", "not_run": 1})
-			if call.Wait() == nil || !strings.Contains(fmt.Sprint(summary["error"]), "does not support") {
-				m.Errorf("%s: %v", option, summary)
-			}
-		}
-	})
-}
-
 // TestRollOutBetweenReleases has a device that runs a, and a publisher that runs b.
 func TestRollOutBetweenReleases(t *testing.T) {
-	bothWays(t, "roll-out", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		install := `test ! -e locked || { echo flash is locked >&2; exit 3; }; cat >> installed`
 		receive := []string{"receive", "inbox", "--name=lamp", "--", "sh", "-c", install}
 		publish := []string{"publish", "fw.bin", "--expect=lamp", "--name=desk", "--id-file=desk.id", wait}

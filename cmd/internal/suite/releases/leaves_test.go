@@ -10,9 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-// A release connects to leaves like to any node. If it is a relay, it also introduces them to each other.
 func TestLeavesWithAReleasedGateway(t *testing.T) {
-	eachRelease(t, "listen", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		m.env = []string{"ZYRE_RELAY=1"}
 		gateway := m.join(old, "listen", "--name=gateway")
 		m.env = []string{"ZYRE_LEAF=1"}
@@ -30,7 +29,7 @@ func TestLeavesWithAReleasedGateway(t *testing.T) {
 
 // TestLeavesBetweenReleases has a gateway that runs a, one leaf of each program, and commands that run b.
 func TestLeavesBetweenReleases(t *testing.T) {
-	bothWays(t, "leaves", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		gateway := m.join(a, "listen", "--name=gateway", "--relay")
 		toGateway := slices.Clone(m.flags)
 		first := m.join(b, "listen", "--name=first", "--leaf")
@@ -64,7 +63,7 @@ func TestLeavesBetweenReleases(t *testing.T) {
 // TestBeaconRequestsBetweenReleases has a gateway that runs a, and a leaf that runs b. The test times out before
 // the gateway's next regular beacon.
 func TestBeaconRequestsBetweenReleases(t *testing.T) {
-	bothWays(t, "beacon requests", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		gateway := m.keep(a, "listen", "--name=gateway", "--interval=5m")
 		time.Sleep(2 * time.Second) //nolint:forbidigo // No event shows that a node has stopped repeating its first beacon.

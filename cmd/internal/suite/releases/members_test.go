@@ -17,7 +17,7 @@ import (
 // TestRosterBetweenReleases has an owner that runs a, and a member that runs b. Each keeps its
 // roster in the directory of its own name.
 func TestRosterBetweenReleases(t *testing.T) {
-	bothWays(t, "roster", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.useBeacons()
 		hosttest.Start(m.T, m.command(a, "roster", "init", "office", "--roster=office")).Finish()
 		invite := m.start(a, "roster", "invite", "lamp", "--role=actor", "--roster=office")

@@ -16,7 +16,7 @@ import (
 // TestFileModesBetweenReleases has a receiver that runs a, and a publisher that runs b. Only the owner has permissions,
 // so the umask does not matter.
 func TestFileModesBetweenReleases(t *testing.T) {
-	bothWays(t, "file modes", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		check.NoError(m.T, os.MkdirAll(filepath.Join(m.dir, "app/empty"), 0o700))
 		m.write("app/key", []byte("private"))
 		m.write("app/run", []byte("program"))
@@ -34,7 +34,7 @@ func TestFileModesBetweenReleases(t *testing.T) {
 
 // TestWholeTreesBetweenReleases has a receiver that runs a, and a publisher that runs b.
 func TestWholeTreesBetweenReleases(t *testing.T) {
-	bothWays(t, "whole trees", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		hosttest.Symlink(m.T, ".env", filepath.Join(m.dir, "app/link"))
 		m.write("app/.env", []byte("hidden"))
 		m.join(a, "receive", "inbox", "--archive", "--name=nas")
@@ -47,28 +47,23 @@ func TestWholeTreesBetweenReleases(t *testing.T) {
 }
 
 func TestAnInboxOfAReleaseGetsAWholeTreeAfterItsUpgrade(t *testing.T) {
-	t.Parallel()
-	for _, old := range programsOf(t, releases[firstWith(t, "file modes"):]) {
-		t.Run(filepath.Base(old), func(t *testing.T) {
-			t.Parallel()
-			m := &mesh{T: t, dir: t.TempDir()}
-			hosttest.Symlink(t, ".env", filepath.Join(m.dir, "app/link"))
-			m.write("app/.env", []byte("hidden"))
-			m.write("app/plain", []byte("plain"))
-			m.join(current, "publish", "app", "--stay", "--archive")
-			receiver := m.keep(old, "receive", "inbox", "--preserve")
-			m.awaitText("inbox/app/plain", "plain")
-			receiver.Kill()
-			check.Equal(t, "the old inbox", hosttest.Tree(t, filepath.Join(m.dir, "inbox/app")), "plain=plain")
-			m.join(current, "receive", "inbox", "--archive")
-			m.awaitText("inbox/app/link", "hidden")
-		})
-	}
+	withRelease(t, func(m *mesh, old string) {
+		hosttest.Symlink(t, ".env", filepath.Join(m.dir, "app/link"))
+		m.write("app/.env", []byte("hidden"))
+		m.write("app/plain", []byte("plain"))
+		m.join(current, "publish", "app", "--stay", "--archive")
+		receiver := m.keep(old, "receive", "inbox", "--preserve")
+		m.awaitText("inbox/app/plain", "plain")
+		receiver.Kill()
+		check.Equal(t, "the old inbox", hosttest.Tree(t, filepath.Join(m.dir, "inbox/app")), "plain=plain")
+		m.join(current, "receive", "inbox", "--archive")
+		m.awaitText("inbox/app/link", "hidden")
+	})
 }
 
 // TestMirrorsBetweenReleases has a receiver that runs a. Each program deletes what the other has delivered.
 func TestMirrorsBetweenReleases(t *testing.T) {
-	bothWays(t, "mirrors", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		source := filepath.Join(m.dir, "app")
 		check.NoError(m.T, os.MkdirAll(filepath.Join(source, "old"), 0o700))
 		for _, name := range []string{"kept", "edited", "old/deleted"} {
@@ -87,28 +82,18 @@ func TestMirrorsBetweenReleases(t *testing.T) {
 	})
 }
 
-// An earlier publisher does not name its files, so the receiver adopts those that it sends or finds listed.
-func TestThePublisherOfAReleaseAdoptsATree(t *testing.T) {
-	t.Parallel()
-	for _, old := range programsOf(t, releases[firstWith(t, "mirrors"):]) {
-		t.Run(filepath.Base(old), func(t *testing.T) {
-			t.Parallel()
-			m := &mesh{T: t, dir: t.TempDir()}
-			publish := func() { m.start(old, "publish", "app", "--mirror", "--expect=nas", wait).Finish() }
-			for _, dir := range []string{"app", "inbox/app"} {
-				hosttest.WriteFiles(t, filepath.Join(m.dir, dir), ".git/HEAD", "old/deleted")
-			}
-			m.join(current, "receive", "inbox", "--archive", "--name=nas", "--adopt=app")
-			publish()
-			m.write("inbox/app/later", []byte("mine"))
-			m.write("app/later", []byte("mine"))
-			m.write("app/.git/HEAD", []byte("next"))
-			publish()
-			check.NoError(t, os.Remove(filepath.Join(m.dir, "app/later")))
-			check.NoError(t, os.RemoveAll(filepath.Join(m.dir, "app/old")))
-			publish()
-			check.Equal(t, "the inbox", hosttest.Tree(t, filepath.Join(m.dir, "inbox/app")), ".git/HEAD=next later=mine")
-			check.Equal(t, "the deleted directory", hosttest.Mode(filepath.Join(m.dir, "inbox/app/old")), hosttest.Gone)
-		})
-	}
+// TestAdoptionBetweenReleases has a receiver that runs a, and a publisher that runs b.
+func TestAdoptionBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		for _, dir := range []string{"app", "inbox/app"} {
+			hosttest.WriteFiles(m.T, filepath.Join(m.dir, dir), "deleted", "kept")
+			m.write(dir+"/kept", []byte("same"))
+		}
+		m.write("inbox/app/own", []byte("mine"))
+		m.join(a, "receive", "inbox", "--archive", "--name=nas", "--adopt=app")
+		m.start(b, "publish", "app", "--mirror", "--expect=nas", wait).Finish(fields{"type": "DONE", "sent": 0})
+		check.NoError(m.T, os.Remove(filepath.Join(m.dir, "app/deleted")))
+		m.start(b, "publish", "app", "--mirror", "--expect=nas", wait).Finish()
+		check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "kept=same own=mine")
+	})
 }

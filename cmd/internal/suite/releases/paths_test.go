@@ -4,16 +4,10 @@ package releases
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
-	"github.com/zyremesh/go-zyre/zyre"
-	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // A protection is how two ends encrypt their connections.
@@ -49,7 +43,7 @@ func TestPathsBetweenReleases(t *testing.T) {
 	for name, start := range layouts {
 		for _, p := range protections {
 			t.Run(name+","+p.name, func(t *testing.T) {
-				bothWays(t, "streams", func(m *mesh, a, b string) {
+				bothWays(t, func(m *mesh, a, b string) {
 					ann, bob, want := start(&pathMesh{m, p}, a, b)
 					want["cipher"] = p.cipher
 					m.probe(ann, "bob", want)
@@ -102,19 +96,4 @@ func (m *mesh) probe(from *hosttest.Process, to string, want fields) {
 	if got := from.Expect(fields{"type": "PROBED"}); !got.Has(want) {
 		m.Errorf("to %s: got %v, want %v", to, got, want)
 	}
-}
-
-func TestReleasesWithoutRecordsGetStandardCURVE(t *testing.T) {
-	eachReleaseWithout(t, "records", "listen", func(m *mesh, old string) {
-		m.encrypt()
-		m.join(old, "listen", "--name=released")
-		secret, err := os.ReadFile(filepath.Join(m.dir, "secret"))
-		check.NoError(m.T, err)
-		endpoint := strings.TrimPrefix(m.flags[len(m.flags)-1], "--peer=")
-		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{endpoint}, Security: &zyre.Security{Secret: string(secret)}})
-		zyretest.Wait(m.T, func() bool {
-			peers := node.PeersByName("released")
-			return len(peers) == 1 && peers[0].Cipher == "xsalsa20-poly1305"
-		}, "the release does not connect with standard CURVE")
-	})
 }

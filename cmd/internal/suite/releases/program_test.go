@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-var programs = flag.String("programs", "", "absolute path of a `directory` with the program of each release")
+var programs = flag.String("programs", "", "absolute path of a `directory` with the program of the last release")
 
 // processTimeout limits the lifetime of a process. Only a failing test waits that long.
 const processTimeout = 90 * time.Second

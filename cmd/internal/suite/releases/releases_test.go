@@ -30,9 +30,9 @@ func TestMessagesBetweenReleases(t *testing.T) {
 		m.start(b, "shout", "CHAT", "lunch", wait).Finish()
 		ann.Expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"lunch"}})
 	}
-	t.Run("open", func(t *testing.T) { bothWays(t, "listen", talk) })
+	t.Run("open", func(t *testing.T) { bothWays(t, talk) })
 	t.Run("encrypted", func(t *testing.T) {
-		bothWays(t, "listen", func(m *mesh, a, b string) {
+		bothWays(t, func(m *mesh, a, b string) {
 			m.encrypt()
 			talk(m, a, b)
 		})
@@ -40,7 +40,7 @@ func TestMessagesBetweenReleases(t *testing.T) {
 }
 
 func TestGossipBetweenReleases(t *testing.T) {
-	bothWays(t, "gossip", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		hub := fmt.Sprint("tcp://127.0.0.1:", hosttest.FreePort(m))
 		host := m.keep(a, "listen", "--gossip-bind="+hub)
 		m.flags = append(m.flags, "--gossip-connect="+hub)
@@ -54,7 +54,7 @@ func TestGossipBetweenReleases(t *testing.T) {
 }
 
 func TestChatsBetweenReleases(t *testing.T) {
-	bothWays(t, "chat", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		ann := m.join(a, "chat", "--name=ann", "--inbox=inbox", wait)
 		bob := m.join(b, "chat", "--name=bob", wait)
 		m.write("plan.txt", []byte("draft"))
@@ -75,21 +75,19 @@ func TestChatsBetweenReleases(t *testing.T) {
 }
 
 func TestCallsBetweenReleases(t *testing.T) {
-	bothWays(t, "call", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		upper := m.join(a, "serve", "upper", "--", "tr", "a-z", "A-Z")
 		m.start(b, "call", "upper", "hello", wait).Finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.ID})
 		m.join(a, "serve", "broken", "--", "false")
 		m.start(b, "call", "broken", wait).Expect(fields{"type": "FAILED", "code": 500})
-		if b == current {
-			each := m.start(b, "call", "upper", "--each", wait)
-			fmt.Fprintln(each.In, "job")
-			each.Expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.ID})
-		}
+		each := m.start(b, "call", "upper", "--each", wait)
+		fmt.Fprintln(each.In, "job")
+		each.Expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.ID})
 	})
 }
 
 func TestMapsBetweenReleases(t *testing.T) {
-	bothWays(t, "map", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.join(a, "map", "keep", "lobby")
 		first := m.join(a, "map", "watch", "lobby")
 		first.Expect(fields{"type": "READY"}) // the map is open
@@ -106,7 +104,7 @@ func TestMapsBetweenReleases(t *testing.T) {
 // TestReservedStampsBetweenReleases has a replica that runs a, and commands that run b. A call stands in for an
 // attempt that a frozen replica executes late, with the stamp that was reserved a minute ago.
 func TestReservedStampsBetweenReleases(t *testing.T) {
-	bothWays(t, "reserved stamps", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		m.join(a, "map", "keep", "lobby")
 		watcher := m.keep(b, "map", "watch", "lobby")
 		watcher.Expect(fields{"type": "READY"}) // the map is open
@@ -126,7 +124,7 @@ func TestReservedStampsBetweenReleases(t *testing.T) {
 }
 
 func TestLettersBetweenReleases(t *testing.T) {
-	bothWays(t, "post", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		for _, text := range []string{"one", "two"} {
 			m.start(a, "post", "@print", text, "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
 		}
@@ -143,7 +141,7 @@ func TestLettersBetweenReleases(t *testing.T) {
 }
 
 func TestLeaseBetweenReleases(t *testing.T) {
-	bothWays(t, "lease", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		one := m.join(a, "lease", "vote", "job", "--file=one")
 		two := m.join(b, "lease", "vote", "job", "--file=two")
 		absent := strings.Repeat("3", 32) // so a quorum needs both programs
@@ -161,7 +159,7 @@ func TestLeaseBetweenReleases(t *testing.T) {
 	})
 }
 
-func TestFilesBetweenReleases(t *testing.T) { bothWays(t, "publish", sendFiles) }
+func TestFilesBetweenReleases(t *testing.T) { bothWays(t, sendFiles) }
 
 // sendFiles publishes files with a, to one receiver of each program.
 func sendFiles(m *mesh, a, b string) {
@@ -183,7 +181,7 @@ func sendFiles(m *mesh, a, b string) {
 	}
 }
 
-func TestLogBetweenReleases(t *testing.T) { bothWays(t, "log", collectLog) }
+func TestLogBetweenReleases(t *testing.T) { bothWays(t, collectLog) }
 
 // collectLog runs a collector with a, and a node that reports to it with b.
 func collectLog(m *mesh, a, b string) {
@@ -195,16 +193,13 @@ func collectLog(m *mesh, a, b string) {
 }
 
 func TestLogWriteBetweenReleases(t *testing.T) {
-	bothWays(t, "log write to all", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		collector := m.join(a, "log", "collect", "--db=log.db")
 		tail := m.join(a, "log", "tail")
 		m.start(b, "log", "write", "pump started", wait).Finish()
 		tail.Expect(fields{"text": "pump started"})
-		m.start(current, "log", "write", "pump stopped", "--require-store", wait).Finish()
-		if m.has(a, "stored lines") && m.has(b, "stored lines") {
-			m.start(b, "log", "write", "pump checked", "--require-store", wait).Finish()
-			hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db")).Finish(fields{"text": "pump checked"})
-		}
+		m.start(b, "log", "write", "pump stopped", "--require-store", wait).Finish()
+		hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db")).Finish(fields{"text": "pump stopped"})
 		collector.Signal(os.Interrupt)
 		collector.Finish()
 		export := hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db"))

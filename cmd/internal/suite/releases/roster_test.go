@@ -17,9 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// lastWithoutRoster is the last release without access rules. It can still use a member's key.
-const lastWithoutRoster = "9dde00a"
-
 // slowest is the limit for the durations that the test logs. It is shorter than the expiry of a silent peer,
 // so a removed member must be actively disconnected instead of timing out.
 const slowest = 25 * time.Second
@@ -29,7 +26,7 @@ type office struct {
 	*testing.T
 	hosts     map[string]*host
 	listeners map[string]*hosttest.Process // one on each host
-	old       string                       // the path of a program that checks nothing
+	old       string                       // the path of the released program
 }
 
 var devices = []struct{ name, role string }{
@@ -39,13 +36,7 @@ var devices = []struct{ name, role string }{
 // TestRosterOnEightHosts needs root, and is skipped without. With -v, it logs its times in lines
 // that begin with "time:".
 func TestRosterOnEightHosts(t *testing.T) {
-	if *programs == "" {
-		t.Skip("needs the released programs: run make releases")
-	}
-	o := &office{T: t, listeners: map[string]*hosttest.Process{}, old: filepath.Join(*programs, lastWithoutRoster)}
-	if !exists(o.old) {
-		t.Skip(needsEarlier)
-	}
+	o := &office{T: t, listeners: map[string]*hosttest.Process{}, old: released(t)}
 	t.Parallel()
 	names := []string{"office"}
 	for _, d := range devices {
@@ -114,7 +105,8 @@ func (h *host) read(name string) string {
 	return string(data)
 }
 
-// unchecked returns the arguments with which the old program uses the key of its host.
+// unchecked returns the arguments with which the old program uses the key of its host, but not its roster, and so
+// enforces no rules.
 func unchecked(args ...string) []string {
 	end := slices.Index(args, "--")
 	if end < 0 {

@@ -14,9 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// An older caller reads the refusal of a node that shuts down as a plain BUSY.
 func TestReleasesCallANodeThatShutsDown(t *testing.T) {
-	eachRelease(t, "topics", func(m *mesh, old string) {
+	withRelease(t, func(m *mesh, old string) {
 		stays := m.join(current, "serve", "users.get", "--", "echo", "stays")
 		node := zyretest.Start(m.T, zyre.Config{Name: "stops", Discard: true, Peers: []string{stays.Endpoint}})
 		stops := meshtest.Attach(m.T, node)

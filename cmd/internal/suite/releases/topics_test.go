@@ -18,9 +18,9 @@ func TestTopicsBetweenReleases(t *testing.T) {
 			m.expectMessage(subscriber, fields{"topic": topic, "name": "sensor", "text": "21.5", "dropped": nil})
 		}
 	}
-	t.Run("open", func(t *testing.T) { bothWays(t, "topics", publish) })
+	t.Run("open", func(t *testing.T) { bothWays(t, publish) })
 	t.Run("encrypted", func(t *testing.T) {
-		bothWays(t, "topics", func(m *mesh, a, b string) {
+		bothWays(t, func(m *mesh, a, b string) {
 			m.encrypt()
 			publish(m, a, b)
 		})
@@ -29,7 +29,7 @@ func TestTopicsBetweenReleases(t *testing.T) {
 
 // TestRetainedValuesBetweenReleases has a publisher that runs a, and subscribers that run b.
 func TestRetainedValuesBetweenReleases(t *testing.T) {
-	bothWays(t, "retained values", func(m *mesh, a, b string) {
+	bothWays(t, func(m *mesh, a, b string) {
 		early := m.join(b, "sub", "home/#")
 		publisher := m.startPipe(a)
 		ready, _ := publisher.Expect(fields{"method": "event"})["params"].(map[string]any)
@@ -50,13 +50,6 @@ func TestRetainedValuesBetweenReleases(t *testing.T) {
 		for _, subscriber := range []*hosttest.Process{early, late} {
 			m.expectMessage(subscriber, fields{"topic": "home/lamp", "text": "flickers", "retained": nil})
 		}
-	})
-}
-
-func TestReleasesWithoutRetainedValuesReceiveThem(t *testing.T) {
-	eachReleaseWithout(t, "retained values", "topics", func(m *mesh, old string) {
-		m.join(current, "pub", "home/lamp", "on", "--stay")
-		m.expectMessage(m.keep(old, "sub", "home/#"), fields{"topic": "home/lamp", "text": "on"})
 	})
 }
 

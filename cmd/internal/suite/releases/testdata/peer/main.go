@@ -1,7 +1,7 @@
 // Command peer is a node that echoes topic messages and streams. For each name on its standard input,
 // it checks the echoes of that peer, and prints how the two are connected.
 //
-// It is built with the packages of every release since 0.3.0, so it may use only their API.
+// It is built with the packages of the last release too, so it may use only their API.
 package main
 
 import (

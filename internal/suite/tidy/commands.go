@@ -151,6 +151,9 @@ func missingInTests(source string, args []string) []string {
 	if strings.Contains(source, module+`/internal/testing/enginetest"`) {
 		flags = append(flags, "rewrite")
 	}
+	if strings.Contains(source, module+`/internal/suite/compat"`) {
+		flags = append(flags, "released")
+	}
 	var faults []string
 	for i, arg := range args {
 		if !strings.HasPrefix(arg, "-") {

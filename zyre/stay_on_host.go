@@ -16,8 +16,8 @@ var errOffHost = errors.New("this node connects only to nodes on its own host, a
 // StayOnHost restricts the node to direct connections with nodes on this host, for the rest of its life. It
 // closes all other connections, so the peers behind them exit, after Config.Expired at the latest.
 //
-// Selecting the loopback interface is not enough to keep other hosts out: a relay on this host forwards their
-// connections, and a gossip hub on this host makes the node dial them.
+// Selecting the loopback interface is not enough to keep other hosts out, because a relay on this host
+// forwards their connections.
 func (n *Node) StayOnHost() {
 	n.mu.Lock()
 	defer n.unlock()

@@ -18,8 +18,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// openMeshRefusal is the error of RefuseOpenMesh. Its arguments are the risk, and why the mesh is open.
-const openMeshRefusal = `%s: the mesh is open, because %s.
+// openMeshRefusal is the error of RefuseOpenMesh. Its arguments are the risk, and the results of whyOpen
+// and whyOffHost.
+const openMeshRefusal = `%s.
+The mesh is open, because %s.
 Secure it with a roster:
   zyre roster init office    # on your own machine
   zyre roster invite NAME    # there too, for each other host; prints a code
@@ -27,7 +29,7 @@ Secure it with a roster:
 Or use a passphrase, and pass --secret-file mesh.secret to every command:
   zyre keygen --passphrase mesh.secret    # once; copy the file to each host
 %s
-If you trust everybody on this network, set ZYRE_INSECURE=true or pass --insecure.`
+If you trust this whole network, set ZYRE_INSECURE=true or pass --insecure.`
 
 // RefuseOpenMesh returns a usage error if a node on another host could join without having been given anything,
 // unless the user has accepted that with --insecure. risk says what such a node could do, as in "with

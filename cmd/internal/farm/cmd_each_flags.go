@@ -105,7 +105,7 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 func (e *eachFlags) refuseOpenMesh(mesh *cli.MeshFlags) error {
 	switch {
 	case e.with != "":
-		return mesh.RefuseOpenMesh("with --with, a stranger could get the directory, including its hidden files")
+		return mesh.RefuseOpenMesh("a stranger could get the directory of --with, including its hidden files")
 	case len(e.env) > 0:
 		return mesh.RefuseOpenMesh("with --env, a stranger could get the values of the variables")
 	}

@@ -6,8 +6,15 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 )
 
-const farmHelp = `Spread tests or other jobs over the machines on your network. Start a worker on
-each machine with "zyre serve", and send the jobs with "zyre call --each":
+const farmHelp = `Spread tests or other jobs over the machines on your network. A worker runs any
+code that a caller sends, and gets the caller's files, so first admit each
+machine to a secure mesh:
+
+  zyre roster init office    # on your machine
+  zyre roster invite lab1    # prints a code, and waits
+  zyre roster join CODE      # on lab1
+
+Then start a worker on each machine, and send the jobs:
 
   # on each machine
   zyre serve test --workspace ~/jobs -- xargs go test
@@ -18,10 +25,6 @@ Each input line is a job. A worker runs its command once per job, with that line
 on standard input, in a copy of the directory that you pass to --with. The copy
 leaves out .git, files that git ignores, and the mesh's secret keys. The exit
 code is 0 only if all jobs succeeded.
-
-A worker with --workspace runs any code that a caller sends, and every worker
-gets your files. Unless you enable security, anyone on the network can be a
-caller or a worker: see "zyre roster --help".
 
 To do more, add these flags to "zyre call":
 
@@ -39,7 +42,8 @@ A worker runs one job at a time, unless you start it with --parallel.
 ` + cli.ManualURL + `guide/farm.md`
 
 const rolloutHelp = `Install a file, such as firmware, on a set of devices, and get the result from
-each one. Every device runs "zyre receive" with an install command, and you run
+each one. First admit the devices to a secure mesh: see "zyre roster --help".
+Every device then runs "zyre receive" with an install command, and you run
 "zyre publish":
 
   zyre receive inbox --name lamp -- ./install.sh         # on each device
@@ -66,9 +70,6 @@ To do more, add these flags to "zyre publish":
   --reinstall       run the install command again, even where it has succeeded
 
 To see which version each device is running, add --version-file to its receiver.
-
-Unless you enable security, anyone on the network can publish a file, and so run
-the install command: see "zyre roster --help".
 
 "zyre publish --help" and "zyre receive --help" list all flags. The full guide
 is at ` + cli.ManualURL + `guide/rollouts.md`

@@ -35,7 +35,6 @@ func TestAWholeTreeArrives(t *testing.T) {
 		publish += " --archive --exclude build"
 		nas := s.start("nas", "receive DIR --archive")
 		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster", "lead outside")
-		nas.wantText(t, "unencrypted", true)
 		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f sub/up->../.git x.ln=f")
 
 		s.link("f~", "f")

@@ -63,7 +63,7 @@ func NewCommand() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var p Options
 	cmd := &cobra.Command{
-		Use:   "publish FILE... | FILE NAME",
+		Use:   "publish FILE...",
 		Short: "Send files to all receivers",
 		Long:  publishHelp,
 		Example: `  zyre publish holiday.mp4
@@ -75,7 +75,7 @@ func NewCommand() *cobra.Command {
   zyre publish holiday.mp4 --to ann     # waits if she is offline
   zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
   zyre publish fw.bin --role sensor --stay --batch 5`,
-		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
+		Args:        cli.Wants(1, -1, "FILE..."),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}

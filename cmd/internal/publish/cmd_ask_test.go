@@ -25,7 +25,7 @@ func TestReceivePromptsWithAsk(t *testing.T) {
 	r.Want(`"type":"READY"`)
 	large := clitest.WriteFile(t, "film", strings.Repeat("holiday ", 1<<20))
 	sends := func(path, name string) *clitest.Command {
-		return clitest.Start(t, nil, clitest.OnLoopback(port, "publish", path, name, "--name", "alice", "--to", "ann")...)
+		return clitest.Start(t, nil, clitest.OnLoopback(port, "publish", path, "--as", name, "--name", "alice", "--to", "ann")...)
 	}
 	asks := func(text string) {
 		t.Helper()

@@ -19,7 +19,7 @@ func TestPublishExitsWhenAllReceiversHaveTheFile(t *testing.T) {
 	path := clitest.WriteFile(t, "film", text)
 	one, two := filepath.Join(t.TempDir(), "made"), t.TempDir()
 	a, b := clitest.StartReceiver(t, port, one, "a"), clitest.StartReceiver(t, port, two, "b")
-	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "films/holiday", "--name", "alice")...)
+	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--as", "films/holiday", "--name", "alice")...)
 	if code != cli.ExitOK || !strings.Contains(stdout, " SENT      films/holiday 3.8 MiB to a ") || !strings.Contains(stdout, " SENT      films/holiday 3.8 MiB to b ") ||
 		!strings.HasSuffix(stdout, "films/holiday: sent 2 times, nobody had it already\n") {
 		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
@@ -32,7 +32,7 @@ func TestPublishExitsWhenAllReceiversHaveTheFile(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(two, "films", "holiday"), text)
 
 	// The second time, there is nothing to send.
-	code, stdout, _ = clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "films/holiday", "--name", "alice", "--json")...)
+	code, stdout, _ = clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--as", "films/holiday", "--name", "alice", "--json")...)
 	if code != cli.ExitOK || !strings.Contains(stdout, `"sent":0,"had":2,"sent_bytes":0}`) {
 		t.Errorf("exit code %d, stdout %q", code, stdout)
 	}
@@ -140,15 +140,14 @@ func TestPublishRejectsBadArguments(t *testing.T) {
 		{[]string{file, "--as", "/root"}, cli.ExitUsage, "must not begin with a slash"},
 		{[]string{file, file, "--as", "x"}, cli.ExitUsage, "--as \"x\" names one file"},
 		{[]string{file, file}, cli.ExitUsage, "would both be named \"file\""},
-		{[]string{file, filepath.Dir(file)}, cli.ExitUsage, "is a directory"},
+		{[]string{file, "name"}, cli.ExitFailure, "use --as NAME"},
 		{[]string{os.DevNull}, cli.ExitFailure, "is not a regular file"},
-		{[]string{file, "../up"}, cli.ExitUsage, "publish as \"../up\""},
-		{[]string{file, "/nosuch"}, cli.ExitUsage, "must not begin with a slash"},
-		{[]string{file, "@GROUP/a"}, cli.ExitUsage, "begins with @"},
-		{[]string{file, ".hidden"}, cli.ExitUsage, "publish as"},
+		{[]string{file, "--as", "../up"}, cli.ExitUsage, "publish as \"../up\""},
+		{[]string{file, "--as", "@GROUP/a"}, cli.ExitUsage, "begins with @"},
+		{[]string{file, "--as", ".hidden"}, cli.ExitUsage, "publish as"},
 		{[]string{file, "--wait", "-1s"}, cli.ExitUsage, "must not be negative"},
 		{[]string{file, "--wait", "100ms"}, cli.ExitFailure, "waited 100ms: nobody is receiving files on this mesh"},
-		{[]string{}, cli.ExitUsage, "expects FILE..., or FILE NAME"},
+		{[]string{}, cli.ExitUsage, "expects FILE..."},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, append([]string{"publish"}, tt.args...)...)...)
 		if code != tt.code || !strings.Contains(stderr, tt.says) || stdout != "" {

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,18 +44,8 @@ func (p *Job) collectFiles(args []string) error {
 		return console.Usagef("--wait %v: must not be negative", p.Wait)
 	}
 	name := p.As
-	switch {
-	case name != "" && len(args) > 1:
+	if name != "" && len(args) > 1 {
 		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))
-	case len(args) == 2 && !p.Mirror:
-		info, err := os.Stat(console.ExpandHome(args[1]))
-		switch {
-		case err != nil && !strings.HasSuffix(args[1], "/"):
-			name = args[1]
-			args = args[:1]
-		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
-			return console.Usagef("%q is a directory: write %[1]s/ to publish it too, or --as %[1]s to use it as the name", args[1])
-		}
 	}
 	if strings.HasPrefix(name, "/") {
 		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
@@ -63,9 +54,12 @@ func (p *Job) collectFiles(args []string) error {
 		return err
 	}
 	for _, arg := range args {
-		if len(args) > 1 && p.excludesArgument(console.ExpandHome(arg)) {
+		if p.excludesArgument(console.ExpandHome(arg), len(args)) {
 			p.left.add(excluded, arg, nil)
 			continue
+		}
+		if _, err := os.Lstat(console.ExpandHome(arg)); errors.Is(err, fs.ErrNotExist) && arg != "" {
+			return errtext.New(console.Escape(arg)+": there is no such file or directory; to publish a file under another name, use --as NAME", err)
 		}
 		if err := p.add(console.ExpandHome(arg), name); err != nil {
 			return err
@@ -93,10 +87,14 @@ func (p *Job) collectFiles(args []string) error {
 	return nil
 }
 
-// excludesArgument reports whether --exclude matches the name of an argument, as in "publish * --exclude build".
-func (p *Job) excludesArgument(source string) bool {
+// excludesArgument reports whether --exclude matches one of count arguments, as in "publish * --exclude build". For a
+// single directory, the patterns are about its contents.
+func (p *Job) excludesArgument(source string, count int) bool {
 	info, err := os.Stat(source)
-	return err == nil && engine.CheckName(info.Name()) == nil && p.Exclude.Match(info.Name(), info.IsDir())
+	if err != nil {
+		info, err = os.Lstat(source)
+	}
+	return err == nil && (count > 1 || !info.IsDir()) && p.Exclude.MatchPath(source, info.IsDir())
 }
 
 // add adds a file, or the files in a directory, under name or its own name.

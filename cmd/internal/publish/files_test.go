@@ -100,7 +100,7 @@ func TestPublishNames(t *testing.T) {
 		want []string
 	}{
 		{[]string{"a.jpg", "b.jpg"}, "", []string{"a.jpg", "b.jpg"}},
-		{[]string{"a.jpg", "best.jpg"}, "", []string{"best.jpg"}},
+		{[]string{"a.jpg", "2026"}, "", []string{"a.jpg", "2026/c.jpg"}},
 		{[]string{"a.jpg"}, "best.jpg", []string{"best.jpg"}},
 		{[]string{"a.jpg", "b.jpg", "2026"}, "", []string{"a.jpg", "b.jpg", "2026/c.jpg"}},
 		{[]string{"a.jpg", "2026/"}, "", []string{"a.jpg", "2026/c.jpg"}},
@@ -119,13 +119,22 @@ func TestPublishNames(t *testing.T) {
 	}
 }
 
+func TestAMissingArgumentIsAnErrorThatNamesTheFlag(t *testing.T) {
+	dir := t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(dir, "app.bin"), "program")
+	_, err := NewJob([]string{filepath.Join(dir, "app.bin"), filepath.Join(dir, "app.conf")}, Options{Stderr: io.Discard})
+	if err == nil || !strings.Contains(err.Error(), "app.conf: there is no such file") || !strings.Contains(err.Error(), "--as") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestATildeIsExpandedInPathsButNotInNames(t *testing.T) {
 	home := hosttest.NewHome(t)
 	if err := os.WriteFile(filepath.Join(home, "a"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var p Job
-	if err := p.collectFiles([]string{"~/a", "~/b"}); err != nil || len(p.files) != 1 || p.files[0].name != "~/b" {
+	p := Job{Options: Options{As: "~/b"}}
+	if err := p.collectFiles([]string{"~/a"}); err != nil || len(p.files) != 1 || p.files[0].name != "~/b" {
 		t.Errorf("a name is not a path: %+v, %v", p.files, err)
 	}
 }

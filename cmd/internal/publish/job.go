@@ -74,8 +74,7 @@ type Job struct {
 	hasOthers  bool // see warnOfUnexpected
 }
 
-// NewJob collects the files and directories that args name. If there are two arguments and the
-// second is not an existing file, the first is published under that name.
+// NewJob collects the files and directories that args name.
 func NewJob(args []string, opt Options) (*Job, error) {
 	p := &Job{Options: opt, added: newNames{to: opt.Stderr}}
 	if len(p.Groups) == 0 {

@@ -64,7 +64,7 @@ func (s *publishScene) start(name, line string) *sceneHost {
 	h := &sceneHost{output: clitest.NewOutput(), exited: make(chan int, 10)}
 	h.Host = s.lan.Host(name, func(ctx context.Context, dir string) error {
 		h.dir.Store(&dir)
-		args := strings.Fields(line + " --name " + name)
+		args := strings.Fields(line + " --insecure --name " + name)
 		args[1] = strings.NewReplacer("DIR", dir, "SRC", s.source).Replace(args[1])
 		h.exited <- clitest.Run(ctx, args, strings.NewReader(""), h.output, h.output)
 		return nil

@@ -113,11 +113,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		return err
 	}
 	t.Exclude.WarnWith(func(text string) { log.Warn(text) })
-	if t.Prune {
-		t.Exclude = t.Exclude.ForDeletions(t.Source)
-	} else {
-		t.Exclude = t.Exclude.Below(t.Source)
-	}
+	t.Exclude = t.Exclude.Below(t.Source)
 	deadline := transfer.Deadline{Limit: t.Limit}
 	for {
 		moved, err := t.track(ctx, log, out, &deadline)

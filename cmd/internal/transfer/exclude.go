@@ -13,7 +13,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // maxAlternatives limits the commas in a pattern, because each pair of braces multiplies the time to match it.
@@ -24,6 +23,7 @@ type Exclusions []exclusion
 
 type exclusion struct {
 	glob       string
+	written    string // before it was normalized, but with slashes, and without a final one
 	isAnchored bool // it matches the whole name below the source, and not only the last segment
 	isForDirs  bool
 	nested     *nestedWarning // nil unless only an inner slash anchors the pattern
@@ -51,6 +51,7 @@ func (l *Exclusions) Type() string { return "stringArray" }
 func (l *Exclusions) Set(pattern string) error {
 	glob, isForDirs := strings.CutSuffix(norm.NFC.String(filepath.ToSlash(pattern)), "/")
 	e := exclusion{glob: strings.TrimPrefix(path.Clean("/"+glob), "/"), isAnchored: strings.Contains(glob, "/"), isForDirs: isForDirs}
+	e.written = strings.TrimSuffix(filepath.ToSlash(pattern), "/")
 	switch {
 	case e.glob == "" || slices.Contains(strings.Split(glob, "/"), ".."):
 		return errors.New("the pattern must name something inside the directory, such as '*.log' or build/cache")
@@ -78,35 +79,8 @@ func (l *Exclusions) WarnWith(warn func(text string)) {
 	}
 }
 
-// Below returns the patterns for a source directory. One that begins with the path or the name of that directory
-// is meant relative to it, unless the directory has such an entry.
-func (l *Exclusions) Below(source string) Exclusions {
-	whole, _ := filepath.Abs(source) // Without a working directory, nothing is copied either.
-	all := slices.Clone(*l)
-	for i, e := range all {
-		first, _, _ := strings.Cut(e.glob, "/")
-		for _, prefix := range []string{whole, filepath.Clean(source), filepath.Base(whole)} {
-			rest, hasPrefix := strings.CutPrefix(e.glob, strings.TrimPrefix(filepath.ToSlash(prefix), "/")+"/")
-			if hasPrefix && !disk.Exists(filepath.Join(source, first)) {
-				all[i].glob = rest
-				break
-			}
-		}
-	}
-	return all
-}
-
-// ForDeletions is like Below, but also keeps the patterns as they were written, because the entry that has
-// decided their meaning may be the one that was deleted.
-func (l *Exclusions) ForDeletions(source string) Exclusions {
-	all := l.Below(source)
-	for i, e := range *l {
-		if e.glob != all[i].glob {
-			all = append(all, e)
-		}
-	}
-	return all
-}
+// ForDeletions is the same as Below.
+func (l *Exclusions) ForDeletions(source string) Exclusions { return l.Below(source) }
 
 // Match reports whether a slash-separated name below the source, or one of its parents, is excluded.
 // It is safe for concurrent use.

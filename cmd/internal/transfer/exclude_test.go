@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestExclusions(t *testing.T) {
@@ -29,6 +30,46 @@ func TestExclusions(t *testing.T) {
 	}
 	for _, pattern := range []string{"", "/", ".", "../a", "[a", strings.Repeat("{a,b}", maxAlternatives+1)} {
 		check.Equal(t, pattern+" is rejected", new(Exclusions).Set(pattern) != nil, true)
+	}
+}
+
+func TestEveryReadingOfAPathIsExcluded(t *testing.T) {
+	home := hosttest.NewHome(t)
+	t.Chdir(home)
+	first := strings.Split(filepath.ToSlash(home), "/")[1]
+	files := []string{".env", "tool/.env", "v[2]/.env", first + "/.env"}
+	for _, name := range files {
+		hosttest.WriteFile(t, filepath.Join("disk/tool", name), "")
+	}
+	hosttest.Symlink(t, "disk/tool", "linked")
+	hosttest.Symlink(t, "disk", "mount")
+	hosttest.Symlink(t, "v[2]", "disk/tool/current")
+	for _, c := range []struct{ source, pattern, want string }{
+		{"linked", home + "/disk/tool/.env", ".env"},
+		{"linked", "disk/tool/.env", ".env"},
+		{"disk/tool", home + "/linked/.env", ".env"},
+		{"disk/tool", "./linked/.e*", ".env"},
+		{"disk/tool", "~/linked/*/.env", strings.Join(files[1:], " ")},
+		{"disk/tool", home + "/*/tool/.env", ".env"},
+		{"disk/tool", "mount/t*/.env", ".env"},
+		{"disk/tool", "tool/.env", ".env tool/.env"},
+		{"disk/tool", "/tool/.env", "tool/.env"},
+		{"disk/tool", "current/.env", "v[2]/.env"},
+		{"disk/tool", "/current", ""},
+		{"linked", "*/.env", strings.Join(files[1:], " ")},
+		{"linked", home + "/disk/other/.env", ""},
+		{"linked", home + "/linked", ""},
+	} {
+		var l Exclusions
+		check.NoError(t, l.Set(c.pattern))
+		l = l.Below(c.source)
+		matches := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return !l.Match(name, false) })
+		check.Equal(t, c.pattern+" in "+c.source, strings.Join(matches, " "), c.want)
+	}
+	for pattern, want := range map[string]bool{".env": true, "linked/.env": true, home + "/disk/tool/.env": true, "other/.env": false, ".env/": false} {
+		var l Exclusions
+		check.NoError(t, l.Set(pattern))
+		check.Equal(t, pattern+" matches an argument", l.MatchPath("linked/.env", false), want)
 	}
 }
 

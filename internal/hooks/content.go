@@ -151,6 +151,7 @@ type PiecesGet struct {
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
 // when the policy changes. A digest of zeros means that the file would give way to the other kind.
+// With Arrival.IsDeletion, it only decides whether that sender may remove the file.
 type Gate func(context.Context, *Arrival) error
 
 // A Lock waits until the path of a file may be changed, and keeps commands from starting for it until unlock
@@ -165,6 +166,8 @@ type Arrival struct {
 	Key      curve.Key // zero without security
 	Groups   []string  // the groups that the peer has joined; must not be modified
 	IsCommit bool      // the file is complete
+	// IsDeletion means that the sender wants to delete the file, or needs its name. File has no digest.
+	IsDeletion bool
 }
 
 // File identifies one version of a published file.

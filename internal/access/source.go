@@ -6,7 +6,7 @@ const RosterHeader = "X-ZYRE-ROSTER"
 // Source is a keyring or a roster directory. It is not safe for concurrent use.
 type Source interface {
 	// Reload returns the policy on the first call and whenever it has changed, and nil otherwise. After
-	// an error, the next call tries again.
+	// an error, the next call tries again. A policy that is returned with an error applies too.
 	Reload() (*Policy, error)
 }
 

@@ -3,6 +3,8 @@ package leasecmd
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -11,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
@@ -27,7 +30,8 @@ func newVote() *cobra.Command {
 
 The voter records its votes in a file, and stores its node ID in a second file
 next to it. You can move both files to another machine together, but never run
-two voters from them, and never restore them from a backup.
+two voters from them, and never restore them from a backup. A voter that has
+its ID but has lost its votes does not start.
 
 The exit code is 1 if the roster does not allow this member to vote. A running
 voter that loses this permission logs a warning and stops voting until the
@@ -45,13 +49,21 @@ permission is restored.`,
 			if file == "" {
 				file = name + ".lease"
 			}
-			if exists(file+".id") && !exists(file) {
-				cmd.PrintErrf("%s is missing, though this node has voted before: fencing tokens (epochs) might repeat. If the file is "+
-					"lost, stop all voters and holders, then copy it from the voter whose file starts with the highest number.\n", file)
+			idFile := file + ".id"
+			isNew := !exists(idFile)
+			if !isNew {
+				if err := requireState(file, idFile); err != nil {
+					return err
+				}
 			}
+			defer func() {
+				if isNew && !exists(file) { // It has never voted, and its ID alone would look like a lost state.
+					_ = os.Remove(idFile) // There is none if the flags were invalid.
+				}
+			}()
 			lifecycle.PrintsDiagnostics(cmd.Context())
 			flags.Discard = true
-			flags.DefaultIDFile(file + ".id")
+			flags.DefaultIDFile(idFile)
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				v, err := lease.Vote(m, name, file)
 				if err != nil {
@@ -69,6 +81,20 @@ permission is restored.`,
 	cli.PathVar(cmd.Flags(), &file, "file", "record the votes in this `file` (default: NAME.lease)")
 	flags.Add(cmd)
 	return cmd
+}
+
+// requireState returns an error if the state file of a known voter is missing. Starting again at epoch 0 could repeat
+// a fencing token.
+func requireState(file, idFile string) error {
+	path, err := disk.PrepareStore(file)
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		return nil // lease.Vote explains any other error
+	}
+	return fmt.Errorf("%s is missing, and without it this voter could repeat a fencing token (epoch): stop all voters and holders, "+
+		"and copy it from the voter whose file starts with the highest number; to start as a new voter instead, remove %s", file, idFile)
 }
 
 // awaitEnd waits until ctx is done. It returns early with an error if the node started with an

@@ -5,10 +5,12 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -127,14 +129,24 @@ func (p *Printer) Event(ev *zyre.Event) {
 	if ev.Kind == zyre.Enter {
 		who += p.IdentityOf(ev.Peer).Remark()
 	}
-	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, detail(ev))
+	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, p.detail(ev))
+}
+
+// Quoted returns a message in quotes. A long one is abbreviated only on a terminal: elsewhere, the output may be its
+// only copy.
+func (p *Printer) Quoted(frame []byte) string {
+	const most = 400
+	if len(frame) <= most || !p.W.terminal {
+		return strconv.Quote(string(frame))
+	}
+	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(usertext.Truncate(frame, most))), len(frame))
 }
 
 // Clock returns the time of day for the start of a line.
 func (p *Printer) Clock() string { return p.Now().Format("15:04:05.000") }
 
 // detail returns the part of an event's line that follows the kind and the peer.
-func detail(ev *zyre.Event) string {
+func (p *Printer) detail(ev *zyre.Event) string {
 	var b strings.Builder
 	if ev.Group != "" {
 		b.WriteString(" " + Escape(ev.Group))
@@ -152,7 +164,7 @@ func detail(ev *zyre.Event) string {
 		}
 	case zyre.Whisper, zyre.Shout:
 		for _, f := range ev.Frames {
-			b.WriteString(" " + Quoted(f))
+			b.WriteString(" " + p.Quoted(f))
 		}
 	}
 	return b.String()

@@ -62,6 +62,17 @@ func TestPrintedEvents(t *testing.T) {
 	}
 }
 
+func TestLongMessagesAreAbbreviatedOnlyOnATerminal(t *testing.T) {
+	long := strings.Repeat("x", 1000)
+	if line := printed(t, &zyre.Event{Kind: zyre.Whisper, Frames: [][]byte{[]byte(long)}}, false); !strings.HasSuffix(line, `"`+long+`"`) {
+		t.Errorf("in a file: %s", line)
+	}
+	terminal := Printer{W: &sharedBuffer{terminal: true}}
+	if got, want := terminal.Quoted([]byte(long)), `"`+long[:400]+`"… (1000 bytes)`; got != want {
+		t.Errorf("on a terminal: %s", got)
+	}
+}
+
 // printed returns the line that is printed for an event.
 func printed(t *testing.T, ev *zyre.Event, asJSON bool) string {
 	t.Helper()

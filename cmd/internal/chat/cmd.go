@@ -50,9 +50,9 @@ Marks show whether you can trust a name:
 --open also shows the chat in your browser, and needs no terminal. If the chat
 is already running, --open opens another browser window for that chat. With
 --json, zyre prints the window's one-time URL instead of starting a browser.
-Unless you pass security options, --open, --background and --autostart reuse the
-options of your last encrypted chat. While no window is open, whispers and
-mentions appear as desktop notifications.
+Unless you pass security options, every start reuses those of your last
+encrypted chat; --open, --background and --autostart reuse its other options
+too. Without a window, whispers and mentions appear as desktop notifications.
 
 The window can encrypt the chat with a passphrase, which it saves in the state
 directory. Later starts use that passphrase unless you have a roster or pass
@@ -217,6 +217,9 @@ func loginName() string {
 // run runs the chat, and starts it again whenever its window has set a passphrase.
 func (s *settings) run(cmd *cobra.Command) error {
 	if err := s.applySaved(cmd); err != nil {
+		return err
+	}
+	if err := s.applyLastSecurity(cmd); err != nil {
 		return err
 	}
 	scr, err := ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)

@@ -80,19 +80,30 @@ func TestAStartWarnsIfItWasGivenAnotherPassphraseThanTheLast(t *testing.T) {
 	}
 }
 
-func TestAnUnencryptedScriptWarnsIfTheLastChatHadAPassphraseFile(t *testing.T) {
+func TestAScriptUsesThePassphraseFileOfTheLastChat(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return
 	}
-	const warning = "is not encrypted, but your last chat used"
 	d := newDesk(t)
-	_, stderr := d.output()
-	check.Equal(t, "a warning before any chat", strings.Contains(stderr, warning), false)
-	d.key("--open", "--secret-file", clitest.WriteFile(t, "new.secret", newPassphrase))
-	_, stderr = d.output()
-	check.Equal(t, "a warning", strings.Contains(stderr, warning), true)
-	_, stderr = d.output("--secret-file=")
-	check.Equal(t, "a warning with an empty --secret-file", strings.Contains(stderr, warning), false)
+	check.Equal(t, "the key before any chat", d.key(), "")
+	secret := clitest.WriteFile(t, "new.secret", newPassphrase)
+	inbox := filepath.Join(t.TempDir(), "inbox")
+	own := d.key("--open", "--secret-file", secret, "--cluster=ops", "--inbox", inbox)
+	check.NoError(t, os.RemoveAll(inbox))
+	for flag, isEncrypted := range map[string]bool{
+		"--name=ci": true, "--state=": true, "--cluster=ops": true,
+		"--secret-file=": false, "--cluster=other": false, "--state=" + t.TempDir(): false,
+	} {
+		check.Equal(t, "encrypted with "+flag, d.key(flag) != "", isEncrypted)
+	}
+	check.Equal(t, "the key with the chat's state", d.key("--state", string(d.store)), own)
+	_, err := os.Stat(inbox)
+	check.Equal(t, "--inbox was not repeated", os.IsNotExist(err), true)
+
+	check.NoError(t, os.Remove(secret))
+	wantResult(t, cli.ExitUsage, "cannot start your last chat, which was encrypted", d.args()...)
+	check.NoError(t, os.Remove(filepath.Join(string(d.store), lastRunFile)))
+	check.Equal(t, "the key once that chat is forgotten", d.key(), "")
 }
 
 func TestBothRemediesEndTheWarningOfAnotherPassphrase(t *testing.T) {

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -126,18 +127,51 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 		return nil
 	}
 	flags := slices.DeleteFunc(last.Flags, func(flag string) bool {
-		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		name := flagName(flag)
 		spoilsExport := name == "inbox" || name == "no-history"
 		return cmd.Flags().Changed(name) || (spoilsExport && s.isExport(cmd))
 	})
-	if err = cmd.Flags().Parse(flags); err == nil {
+	return s.reuseFlags(cmd, flags)
+}
+
+// applyLastSecurity joins the mesh of the user's last chat if that was encrypted, and this one would be unencrypted
+// without having asked for that. Unlike keepEncryption, it repeats no option that a script would not expect.
+func (s *settings) applyLastSecurity(cmd *cobra.Command) error {
+	if slices.ContainsFunc(securityFlags, cmd.Flags().Changed) || s.ownSecurity(cmd) != "" {
+		return nil
+	}
+	root := cli.Absolute(cli.DefaultChatState())
+	last, _ := ReadLastRun(root) // recordRun replaces a damaged record
+	cluster := cmd.Flag("cluster").Value.String()
+	isSameState := cmp.Or(last.value("state"), root) == cli.Absolute(cmp.Or(s.state, root))
+	isSameCluster := cluster == "" || cluster == last.value("cluster")
+	if !last.IsEncrypted || !isSameState || !isSameCluster {
+		return nil
+	}
+	return s.reuseFlags(cmd, slices.DeleteFunc(last.Flags, func(flag string) bool {
+		return !slices.Contains(meshFlags, flagName(flag)) || cmd.Flags().Changed(flagName(flag))
+	}))
+}
+
+// flagName returns the name in --name=value.
+func flagName(flag string) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+	return name
+}
+
+// reuseFlags applies flags of the last chat, and fails unless they encrypt this one.
+func (s *settings) reuseFlags(cmd *cobra.Command, flags []string) error {
+	var cfg zyre.Config
+	err := cmd.Flags().Parse(flags)
+	if err == nil {
 		cfg, err = s.mesh.Config(io.Discard)
 	}
 	if err == nil && cfg.Security == nil {
 		err = errors.New("the record of its options is incomplete")
 	}
 	if err != nil {
-		return fmt.Errorf("cannot start your last chat, which was encrypted: %w; %s", err, meshAdvice)
+		return fmt.Errorf("cannot start your last chat, which was encrypted: %w; %s; to forget that chat's options, remove %s",
+			err, meshAdvice, filepath.Join(cli.DefaultChatState(), lastRunFile))
 	}
 	cmd.PrintErrln("zyre: using the options of your last chat, which was encrypted:", console.Escape(strings.Join(flags, " ")))
 	return s.check(cmd)

@@ -108,11 +108,9 @@ func (r LastRun) hasOwnSecurity() bool {
 }
 
 // compareWithLast returns a warning if the chat has got its passphrase from the window, a variable or the login item,
-// or is a script without one, and the last chat of its state directory and cluster had another. The user's own
-// command line is not questioned.
+// and the last chat of its state directory and cluster had another. The user's own command line is not questioned.
 func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) string {
-	isPlainScript := security == nil && !s.isPerson(cmd) && !isTurnedOff(cmd) // recordRun tells a person
-	if !isPlainScript && (security == nil || security.Secret == "") {
+	if security == nil || security.Secret == "" {
 		return ""
 	}
 	last, _ := ReadLastRun(cli.DefaultChatState()) // recordRun replaces a damaged record
@@ -122,10 +120,6 @@ func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) 
 	isRelated := lastRoot == string(s.passphrases(cmd)) && last.value("cluster") == cmd.Flag("cluster").Value.String()
 	if theirs == "" || theirs == ours || !isRelated {
 		return ""
-	}
-	if isPlainScript {
-		return "This chat is not encrypted, but your last chat used the passphrase in " + theirs + ". " +
-			"Pass that file with --secret-file, or pass an empty --secret-file= to stay unencrypted."
 	}
 	var source, remedy string
 	switch {

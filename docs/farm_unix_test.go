@@ -15,7 +15,7 @@ import (
 // listsJobs matches a recipe that runs a program to list the jobs of a farm.
 var listsJobs = regexp.MustCompile(`(?s)\b(go list|ls|python3|node) .*zyre call \S+ --each`)
 
-// failingListers replaces those programs. Like the real command, its zyre succeeds without jobs.
+// failingListers replaces those programs, and reports whether zyre has run.
 const failingListers = `go() { return 42; }; ls() { go; }; python3() { go; }; node() { go; }
 zyre() { echo "zyre has run"; }
 `

@@ -29,10 +29,12 @@ const windowLifetime = time.Second
 
 // Publishing configures how a publisher's files are numbered, and who receives them.
 type Publishing struct {
-	Stay  bool   // the files are a standing offer
-	Force bool   // a standing offer is a new publication even if its content is unchanged
-	Role  string // if not empty, only the members with this role get the files
-	Label string // names the files' version for people; may be empty
+	Stay  bool // the files are a standing offer
+	Force bool // a standing offer is a new publication even if its content is unchanged
+	// TakesOver lets the files replace those of other senders, at receivers that would refuse that.
+	TakesOver bool
+	Role      string // if not empty, only the members with this role get the files
+	Label     string // names the files' version for people; may be empty
 	// LabelIsVersion restricts Label to the first content of each file, so that it cannot misname a later one.
 	LabelIsVersion bool
 	// Sources maps each name of a standing offer to the absolute path of its file.

@@ -169,6 +169,9 @@ type StoreConfig[Digest any] struct {
 	// Excludes, if it is not nil, reports whether the store must neither scan nor publish a name. It must also
 	// return true for everything below an excluded directory.
 	Excludes func(name string, isDir bool) bool
+	// Admit, if it is not nil, is asked before a version of a regular file is published, and withholds it by returning
+	// an error. info describes the file to which path has just led. It must be safe for concurrent use.
+	Admit func(name, path string, info fs.FileInfo) error
 	// OnSkipped, if it is not nil, is called after each full scan.
 	OnSkipped func(Skipped)
 }

@@ -49,7 +49,7 @@ var storeRows = []*row{
 		name: "map", scene: mapScene, file: "d/m.map", all: "value5", part: "value3", upgrade: newerAfter("zyre map "),
 		policy: recovered, except: results{readOnly: works},
 	},
-	{name: "voter", scene: voterScene, file: "d/door.lease", all: `(?m)^1 1 \w{32}`, policy: trusted, except: results{missing: startsEmpty}},
+	{name: "voter", scene: voterScene, file: "d/door.lease", all: `(?m)^1 1 \w{32}`, policy: trusted},
 	{name: "voter ID", scene: voterScene, file: "d/door.lease.id", all: "$ID", policy: trusted, except: results{missing: startsEmpty}},
 }
 

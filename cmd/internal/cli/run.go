@@ -88,6 +88,7 @@ func strict(root *cobra.Command) {
 	if root.RunE == nil {
 		root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	}
+	root.PersistentPreRunE = rejectEmptyFlags
 	root.SetUsageFunc(usage)
 	root.SetFlagErrorFunc(flagError)
 	root.InitDefaultHelpCmd()

@@ -22,7 +22,7 @@
 //     is the last choice.
 //   - NATS_CA adds to the system's CAs.
 //   - A variable is ignored, with a message, if its file is invalid or the server does not need it.
-//     Use tls:// to require TLS.
+//     NATS_CA and NATS_CERT require TLS even then.
 //
 // The bridge never prints the password in its URL. Special characters in that password need
 // escaping in only two cases: write %25 for a % that precedes two hex digits, and %2C for a comma

@@ -148,7 +148,7 @@ func (c *command) check(cmd *cobra.Command) error {
 	}
 	// The NATS client's own DNS lookup cannot be interrupted.
 	cfg.Options = []nats.Option{nats.SkipHostLookup()}
-	if err := c.login.load(cmd, servers.HasUser); err != nil {
+	if err := c.login.load(cmd, servers.HasUser, c.hub != ""); err != nil {
 		return err
 	}
 	if source := c.login.credentials(servers.HasUser); source != "" {

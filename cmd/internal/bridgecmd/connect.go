@@ -70,7 +70,7 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 // missingFeature describes the server feature that err reports as missing.
 func missingFeature(err error) string {
 	if errors.Is(err, nats.ErrSecureConnWanted) {
-		return "the NATS server does not support TLS; use a tls:// URL to require it"
+		return "the hub in this process does not use TLS"
 	}
 	return "the NATS server has no NKey users"
 }
@@ -96,7 +96,7 @@ func withAdvice(err error) error {
 	case strings.Contains(text, "remote error: tls: ") && strings.Contains(text, "certificate"):
 		return fmt.Errorf("%w; pass a client certificate that the server accepts with --tlscert and --tlskey", err)
 	case errors.Is(err, nats.ErrSecureConnWanted):
-		return errors.New("the NATS server does not support TLS: enable it on the server, or use nats:// without --tlsca and --tlscert")
+		return errors.New("the NATS server does not support TLS: enable it on the server, or use nats:// without --tlsca, --tlscert, NATS_CA and NATS_CERT")
 	case errors.Is(err, nats.ErrAuthorization):
 		return fmt.Errorf("%w; check user:password@ in the URL, --creds or --nkey", err)
 	}

@@ -26,7 +26,8 @@ import (
 type login struct {
 	creds, nkey, ca, cert, key loginFile
 
-	publicKey string // the public key that belongs to nkey
+	publicKey   string // the public key that belongs to nkey
+	requiresTLS bool   // a certificate is configured, and the server is reached over a network
 }
 
 // loginFile is a file specified by a flag or an environment variable.
@@ -77,8 +78,8 @@ func (f *loginFile) inherit() {
 }
 
 // load reads the environment variables and validates the files. A bad file from a variable only
-// causes a warning, because this server may not need it.
-func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
+// causes a warning, because this server may not need it. TLS is still required then.
+func (l *login) load(cmd *cobra.Command, urlHasUser, isOwnHub bool) error {
 	switch {
 	case l.creds.isFlag() && l.nkey.isFlag():
 		return console.Usagef("--creds and --nkey cannot be used together")
@@ -93,6 +94,7 @@ func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 	l.ca.inherit()
 	l.cert.inherit()
 	l.key.inherit()
+	l.requiresTLS = !isOwnHub && (l.ca.path != "" || l.cert.path != "")
 	for _, part := range []struct {
 		file, other *loginFile
 		check       func() error
@@ -136,6 +138,9 @@ func (l *login) credentials(urlHasUser bool) string {
 // rotated.
 func (l *login) options() []nats.Option {
 	var options []nats.Option
+	if l.requiresTLS {
+		options = append(options, nats.Secure())
+	}
 	if l.creds.path != "" {
 		options = append(options, nats.UserJWT(l.jwt, l.creds.sign))
 	}
@@ -163,7 +168,7 @@ func (l *login) dropUnwanted(err error) (variables []string) {
 	switch {
 	case errors.Is(err, nats.ErrNkeysNotSupported):
 		files = []*loginFile{&l.nkey}
-	case errors.Is(err, nats.ErrSecureConnWanted):
+	case errors.Is(err, nats.ErrSecureConnWanted) && !l.requiresTLS: // An impostor would claim to lack TLS.
 		files = []*loginFile{&l.ca, &l.cert, &l.key}
 	}
 	if slices.ContainsFunc(files, (*loginFile).isFlag) {

@@ -109,14 +109,27 @@ func TestPrivateAuthorityAndClientCertificate(t *testing.T) {
 
 func TestVariablesForAnotherServerAreIgnored(t *testing.T) {
 	_, address := startHubFile(t, "")
-	cert, _ := newCertificate("other")
-	ca := clitest.WriteFile(t, "ca.pem", cert)
-	t.Setenv("NATS_CA", ca)
 	t.Setenv("NATS_NKEY", clitest.WriteFile(t, "a.nk", string(check.Must(check.Must(nkeys.CreateUser()).Seed()))))
-	t.Setenv("NATS_CERT", "missing.pem")
-	if stderr := wantConnection(t, "--nats", address); strings.Count(stderr, "zyre: ignoring") != 3 {
+	if stderr := wantConnection(t, "--nats", address); !strings.Contains(stderr, "zyre: ignoring NATS_NKEY") {
 		t.Errorf("got %s", stderr)
 	}
+	cert, _ := newCertificate("other")
+	t.Setenv("NATS_CA", clitest.WriteFile(t, "ca.pem", cert))
+	t.Setenv("NATS_CERT", "missing.pem")
+	if stderr := wantConnection(t, "--hub", "127.0.0.1:0"); strings.Count(stderr, "zyre: ignoring") != 3 {
+		t.Errorf("with its own hub: %s", stderr)
+	}
+}
+
+func TestACertificateRequiresTLS(t *testing.T) {
+	_, address := startHubFile(t, "")
+	cert, _ := newCertificate("hub")
+	ca := clitest.WriteFile(t, "ca.pem", cert)
 	wantFailure(t, 1, "does not support TLS", bridgeArgs(t, "--nats", "tls://"+address)...)
 	wantFailure(t, 1, "does not support TLS", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)
+	for _, setting := range [][2]string{{"NATS_CA", ca}, {"NATS_CA", "missing.pem"}, {"NATS_CERT", "missing.pem"}} {
+		t.Setenv(setting[0], setting[1])
+		wantFailure(t, 1, "does not support TLS", bridgeArgs(t, "--nats", "nats://berlin:secret@"+strings.TrimPrefix(address, "nats://"))...)
+		t.Setenv(setting[0], "")
+	}
 }

@@ -3,7 +3,7 @@
 // bridge of this one. Run by run.sh in a namespace of its own.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -91,7 +91,7 @@ for (const count of (process.env.NODES ?? "5 40").split(" ").map(Number)) {
     for (const name of ["frosty", "victor"]) m[name] = await nodes(left, [name]);
     const page = await browser.newPage();
     t.after(() => page.close());
-    await page.goto(m.collector.said);
+    await page.goto(`${m.collector.said}?token=${readFileSync(path.join(dir, "log.db-page.token"), "utf8").trim()}`);
     await page.getByText(`${count} nodes, and each sees all the others`).waitFor({ timeout: 300_000 });
     await page.evaluate(() => {
       window.said = [];

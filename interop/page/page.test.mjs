@@ -7,7 +7,7 @@
 //   SCREENSHOTS  a directory for screenshots; if unset, none are taken
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -18,7 +18,7 @@ const { ZYRE, CHROMIUM, SCREENSHOTS } = process.env;
 const mesh = ["--evasive", "1s", "--expired", "4s", "--interface", "lo", "--port", String(20000 + (process.pid % 10000))];
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-page-"));
 const running = new Set();
-let browser, url;
+let browser, url, token;
 
 // start runs a zyre command and calls see with each line of its output.
 function start(args, see = () => {}) {
@@ -44,6 +44,7 @@ before(async () => {
     });
     c.once("exit", (code) => failed(new Error(`the collector ended with ${code}: ${said.join("\n")}`)));
   });
+  token = readFileSync(path.join(dir, "log.db-page.token"), "utf8").trim();
   browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
 });
 
@@ -66,7 +67,7 @@ async function open(t, options = {}) {
     await context.close();
     assert.deepEqual(trouble, []);
   });
-  await page.goto(url);
+  await page.goto(`${url}?token=${token}`);
   await page.waitForFunction(() => document.querySelector("h1")?.textContent !== "Connecting");
   return page;
 }
@@ -210,4 +211,15 @@ test("everything by keyboard", async (t) => {
   await page.locator(".info").waitFor({ state: "detached" });
   assert.equal(await page.evaluate(() => document.activeElement.querySelector("b")?.textContent), name, "the focus is back");
   await Promise.all(nodes.map((n) => end(n)));
+});
+
+test("a visitor without the token learns where to find it, and needs it only once", async (t) => {
+  const context = await browser.newContext();
+  t.after(() => context.close());
+  const page = await context.newPage();
+  assert.equal((await page.goto(url)).status(), 401);
+  const file = /\S+-page\.token/.exec(await page.locator("body").innerText())[0];
+  await page.goto(`${url}?token=${readFileSync(file, "utf8").trim()}#log`);
+  assert.equal(page.url(), `${url}#log`);
+  assert.equal((await (await context.newPage()).goto(url)).status(), 200);
 });

@@ -19,15 +19,20 @@ import (
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
+// cookieAge is the longest lifetime that browsers accept, in seconds. It keeps bookmarks working.
+const cookieAge = 400 * 24 * 60 * 60
+
 // guard sets security headers and authorizes requests.
 //
 // If a token is configured, a request must present it in an Authorization header, in a cookie, or
-// as ?token=, which is then exchanged for a cookie. Otherwise the request's Host must be an IP
+// as ?token=, which is then exchanged for a cookie. If a request needs none, its Host must be an IP
 // address, a loopback name or one of hosts, to prevent DNS rebinding.
 type guard struct {
-	token string
-	hosts []string
-	next  http.Handler
+	token            string
+	tokenFile        string
+	hasPublicMetrics bool
+	hosts            []string
+	next             http.Handler
 }
 
 func (g *guard) handler() http.Handler {
@@ -47,28 +52,43 @@ func (g *guard) handler() http.Handler {
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		h.Set("Cache-Control", "no-cache")
 		said := r.URL.Query().Get("token")
+		hasToken := g.token != "" && admitted(r, cookie, knows)
+		isPublic := g.token == "" || g.hasPublicMetrics && r.URL.Path == "/metrics" && !hasToken
 		switch {
-		case g.token == "" && !g.allows(r.Host):
+		case isPublic && !g.allows(r.Host):
 			http.Error(w, fmt.Sprintf("host name %.80q is not allowed: open the page by its IP address, or allow the "+
 				"name with --http-host", r.Host),
 				http.StatusMisdirectedRequest)
-		case g.token == "":
+		case isPublic:
 			g.next.ServeHTTP(w, r)
 		case said != "" && knows(said):
 			http.SetCookie(w, &http.Cookie{
 				// Lax, so that links on other sites work.
 				Name: cookie, Value: url.PathEscape(said), Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: r.TLS != nil,
+				MaxAge: cookieAge,
 			})
 			h.Set("Location", "./") // relative, so that it works below the path of a proxy
 			w.WriteHeader(http.StatusSeeOther)
-		case !admitted(r, cookie, knows):
+		case !hasToken:
 			h.Set("WWW-Authenticate", "Bearer")
-			http.Error(w, "this page needs the collector's token: open it as http://HOST:PORT/?token=TOKEN, "+
-				"or send Authorization: Bearer TOKEN", http.StatusUnauthorized)
+			http.Error(w, g.instructions(r), http.StatusUnauthorized)
 		default:
 			g.next.ServeHTTP(w, r)
 		}
 	})
+}
+
+// instructions tell a visitor without the token where to find it. Other hosts and web sites do not learn
+// the path of its file.
+func (g *guard) instructions(r *http.Request) string {
+	where := "When the collector starts, it prints the token or the name of its file."
+	visitor, _ := netip.ParseAddrPort(r.RemoteAddr) // an invalid one is not loopback
+	if g.tokenFile != "" && visitor.Addr().IsLoopback() && g.allows(r.Host) {
+		where = "The token is in this file on the collector's host, which you may need sudo to read:\n\n    " + g.tokenFile
+	}
+	return "This page needs the log collector's token.\n\n" + where + "\n\n" +
+		"Add ?token=TOKEN to the page's address, as in http://" + r.Host + "/?token=TOKEN. Your browser then remembers it.\n" +
+		"Programs can send the header Authorization: Bearer TOKEN."
 }
 
 // allows reports whether a request without a token may use this Host.

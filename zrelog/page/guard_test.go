@@ -2,6 +2,7 @@ package page
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
@@ -56,6 +57,41 @@ func TestToken(t *testing.T) {
 			if header.Get("Location") != "./" || !strings.Contains(said, "HttpOnly") || !strings.Contains(said, "SameSite=Lax") {
 				t.Errorf("%s: to %q, with cookie %q", name, header.Get("Location"), said)
 			}
+		}
+	}
+}
+
+// visit returns the response to a request without the token.
+func visit(s *site, from, target string) *httptest.ResponseRecorder {
+	req := httptest.NewRequestWithContext(s.t.Context(), http.MethodGet, target, nil)
+	req.RemoteAddr = from
+	res := httptest.NewRecorder()
+	s.page.ServeHTTP(res, req)
+	return res
+}
+
+func TestPublicMetricsKeepTheCheckOfTheHostName(t *testing.T) {
+	s := serve(t, Options{Token: "sesame", PublicMetrics: true, Hosts: []string{"proxy.example"}})
+	for target, want := range map[string]int{
+		"http://127.0.0.1/metrics": 200, "http://proxy.example/metrics": 200, "http://other.example/metrics": 421,
+		"http://127.0.0.1/": 401, "http://127.0.0.1/metrics/../api/v1/entries": 401,
+	} {
+		if got := visit(s, "127.0.0.1:1", target).Code; got != want {
+			t.Errorf("%s: %d, want %d", target, got, want)
+		}
+	}
+}
+
+func TestOnlyLocalVisitorsLearnTheFileOfTheToken(t *testing.T) {
+	s := serve(t, Options{Token: "sesame", TokenFile: "the.token"})
+	for _, c := range []struct{ from, target, want string }{
+		{"127.0.0.1:1", "http://localhost:8080/", "the.token"},
+		{"127.0.0.1:1", "http://other.example/", "When the collector starts"},
+		{"192.0.2.1:1", "http://192.0.2.2/", "When the collector starts"},
+	} {
+		body := visit(s, c.from, c.target).Body.String()
+		if !strings.Contains(body, c.want) || !strings.Contains(body, c.target+"?token=TOKEN") {
+			t.Errorf("%s from %s: %s", c.target, c.from, body)
 		}
 	}
 }

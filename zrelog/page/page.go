@@ -29,9 +29,15 @@ type Options struct {
 	// Hosts are additional host names at which the page can be opened without a token, such as a
 	// proxy's.
 	Hosts []string
-	// Token is required in every request. If it is empty, anyone can read the log, so the server
-	// should listen only on loopback.
+	// Token is required in every request. If it is empty, anyone who can connect can read the log,
+	// which on loopback includes every local user.
 	Token string
+	// TokenFile is the path of the file that contains Token, if any. Visitors from the collector's host
+	// who lack the token are told this path.
+	TokenFile string
+	// PublicMetrics exempts /metrics from Token. Such requests must use an IP address, a loopback name
+	// or one of Hosts.
+	PublicMetrics bool
 	// Shared queries nodes for their services and shared maps. If it is nil, the page shows only
 	// their names and members.
 	Shared func(context.Context) Shared
@@ -89,7 +95,9 @@ func New(opt Options) *Page {
 	mux.HandleFunc("GET /api/v1/live", p.feed.serve)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.Handle("GET /", http.FileServerFS(files))
-	p.handler = (&guard{opt.Token, opt.Hosts, connlimit.Admit(mux)}).handler()
+	p.handler = (&guard{
+		token: opt.Token, tokenFile: opt.TokenFile, hasPublicMetrics: opt.PublicMetrics, hosts: opt.Hosts, next: connlimit.Admit(mux),
+	}).handler()
 	p.end = sync.OnceFunc(p.feed.stop)
 	return p
 }

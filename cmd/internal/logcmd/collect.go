@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,9 +37,15 @@ $STATE_DIRECTORY/mesh.db.
 
 Stored records survive a crash of the collector. When it restarts, nodes resend
 the records that they still have buffered. A GAP record marks each place where
-records are missing.`,
+records are missing.
+
+The live page of --http needs a token. The collector creates one that only its
+user can read, next to the database or in $STATE_DIRECTORY, and keeps it. It
+prints the token to a terminal, and elsewhere the name of its file. On loopback,
+/metrics needs no token. The flag --insecure lets every local user open a page
+on loopback; ZYRE_INSECURE does not.`,
 		Example: `  zyre log collect --db mesh.db --keep 30d --max-size 20GB
-  zyre log collect --db mesh.db --http :8080   # open http://127.0.0.1:8080
+  zyre log collect --db mesh.db --http :8080   # open the link that it prints
   ZYRE_LOG_DSN=postgres://zyre@db.example/log zyre log collect`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -99,7 +106,7 @@ func (c *logCollect) check() (err error) {
 // run collects until the command's context ends.
 func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlags) (err error) {
 	lifecycle.PrintsDiagnostics(cmd.Context())
-	addr, token, err := c.page.check()
+	access, err := c.page.check(flags.HasInsecureFlag())
 	if err != nil {
 		return err
 	}
@@ -115,12 +122,8 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		return unlessStopped(ctx, err)
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	if !cmd.Flags().Changed("max-size") { // The default must not prune an existing log that is larger.
-		st, err := store.Totals(ctx, s)
-		if err != nil {
-			return unlessStopped(ctx, err)
-		}
-		c.bytes = max(c.bytes, st.Bytes)
+	if err := c.fitDefaultSize(cmd, s); err != nil {
+		return unlessStopped(ctx, err)
 	}
 	db, _ := to.locate(true)
 	spooled := prepareSpool(ctx, s, db, c.sync, cfg.Logger)
@@ -131,10 +134,13 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	web := ""
 	var offers collectOffers
 	var shown *page.Page
-	if addr != "" {
+	if access.needsOwnToken {
+		access.token = ownToken(db, cfg.Logger)
+	}
+	if access.addr != "" {
 		var waiting waitingSince
-		p, err := servePage(ctx, addr, page.Options{
-			Store: s, Name: cmp.Or(flags.Name, "zyre"), Version: cli.Version(), Token: token, Hosts: c.page.hosts, Log: cfg.Logger,
+		p, err := servePage(ctx, access, page.Options{
+			Store: s, Name: cmp.Or(flags.Name, "zyre"), Version: cli.Version(), Hosts: c.page.hosts, Log: cfg.Logger,
 			Shared: offers.Ask, Waiting: waiting.get,
 		})
 		if err != nil {
@@ -164,11 +170,24 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
 	out, pal := console.NewPrinter(cmd.OutOrStdout(), flags.JSON), console.PaletteOf(cmd.OutOrStdout())
-	printCollecting(out, pal, col, web)
+	printCollecting(out, pal, col)
+	if web != "" {
+		printPage(out, pal, web, access.token, console.IsTerminal(cmd.OutOrStdout()))
+	}
 	if err = out.Flush(); err == nil {
 		pruned.Run(ctx, cfg.Logger)
 	}
 	return errors.Join(err, closeCollector(out, pal, col))
+}
+
+// fitDefaultSize raises the default of --max-size, which must not prune an existing log that is larger.
+func (c *logCollect) fitDefaultSize(cmd *cobra.Command, s store.Store) error {
+	if cmd.Flags().Changed("max-size") {
+		return nil
+	}
+	st, err := store.Totals(cmd.Context(), s)
+	c.bytes = max(c.bytes, st.Bytes)
+	return err
 }
 
 // unlessStopped returns the error of a step of the startup, or nil if a signal has canceled that step.
@@ -204,18 +223,24 @@ func printCollected(out *console.Printer, pal console.Palette, st collector.Stat
 	return errors.Join(err, out.Flush())
 }
 
-// printCollecting prints where the collector listens, and the address of its page, if any.
-func printCollecting(out *console.Printer, pal console.Palette, col *collector.Collector, web string) {
+// printCollecting prints where the collector listens.
+func printCollecting(out *console.Printer, pal console.Palette, col *collector.Collector) {
 	if out.JSON {
 		out.Ready(col.Node())
-		if web != "" {
-			out.Object(jsonPage{"PAGE", web})
-		}
-	} else {
-		out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), console.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
-		if web != "" {
-			out.Linef("%s the live page is at %s", pal.Faint(out.Clock()), web)
-		}
+	}
+	out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), console.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
+}
+
+// printPage prints the address of the live page. Only a terminal gets the token, because other users may be
+// able to read a file or the journal.
+func printPage(out *console.Printer, pal console.Palette, address string, token pageToken, isTerminal bool) {
+	if isTerminal && token.text != "" {
+		address += "?token=" + url.QueryEscape(token.text)
+	}
+	out.Object(jsonPage{"PAGE", address, token.file})
+	out.Linef("%s the live page is at %s", pal.Faint(out.Clock()), address)
+	if !isTerminal && token.file != "" {
+		out.Linef("%s to open it, add ?token=TOKEN with the token in %s", pal.Faint(out.Clock()), console.Escape(token.file))
 	}
 }
 
@@ -228,6 +253,7 @@ type jsonCollected struct {
 
 // jsonPage is the line of --json with the address of the live page.
 type jsonPage struct {
-	Type string `json:"type"`
-	URL  string `json:"url"`
+	Type      string `json:"type"`
+	URL       string `json:"url"`
+	TokenFile string `json:"token_file,omitempty"`
 }

@@ -83,7 +83,7 @@ func checkNewName(db, to string) error {
 	if err != nil {
 		return err
 	}
-	for _, suffix := range []string{requestSuffix, spoolSuffix, "-wal", "-shm", "-journal", ".lock"} {
+	for _, suffix := range []string{requestSuffix, spoolSuffix, tokenSuffix, "-wal", "-shm", "-journal", ".lock"} {
 		if strings.EqualFold(whole, db+suffix) {
 			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
 		}

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/netip"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -36,54 +35,50 @@ func (f *pageFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page (a web view of the log) and "+
 		"Prometheus metrics (/metrics) on this `address`: host:port, where the default host is 127.0.0.1")
 	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to "+
-		"open the live page; mandatory unless --http is a loopback address")
-	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "when no token is required, also accept "+
-		"this host `name` in the live page's URL, for example behind a reverse proxy; may be repeated")
+		"open the live page and /metrics (default: create a token next to the database)")
+	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "where no token is required, also accept "+
+		"this host `name` in the URL, for example behind a reverse proxy; may be repeated")
 }
 
-// minToken is the minimum token length in bytes. (16 random bytes give 32 hex digits.)
-const minToken = 16
+// pageAccess specifies who can open the live page.
+type pageAccess struct {
+	addr          string // empty if there is no page
+	token         pageToken
+	needsOwnToken bool // the collector has yet to load or create the token
+	publicMetrics bool
+}
 
-// check validates the flags and returns the listen address and the token.
-func (f *pageFlags) check() (addr, token string, err error) {
+// check validates the flags, and reads --http-token-file. isInsecure is the flag --insecure.
+func (f *pageFlags) check(isInsecure bool) (pageAccess, error) {
 	if f.addr == "" {
 		if f.tokenFile != "" {
-			return "", "", console.Usagef("--http-token-file requires --http")
+			return pageAccess{}, console.Usagef("--http-token-file requires --http")
 		}
-		return "", "", nil
+		return pageAccess{}, nil
 	}
 	host, port, err := net.SplitHostPort(cli.CleanAddress(f.addr))
 	if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
-		return "", "", console.Usagef("--http %q: expected host:port, such as 127.0.0.1:8080 or :8080", f.addr)
+		return pageAccess{}, console.Usagef("--http %q: expected host:port, such as 127.0.0.1:8080 or :8080", f.addr)
 	}
 	if host == "" {
 		host = "127.0.0.1"
 	}
-	if f.tokenFile != "" {
-		if token, err = readToken(f.tokenFile); err != nil {
-			return "", "", err
+	ip, _ := netip.ParseAddr(host) // a name is not a loopback address
+	isLocal := host == "localhost" || ip.IsLoopback()
+	access := pageAccess{addr: net.JoinHostPort(host, port)}
+	switch {
+	case f.tokenFile != "":
+		if access.token, err = readToken(f.tokenFile, textfile.Anyone); err != nil {
+			return pageAccess{}, console.Usagef("--http-token-file: %w", err)
 		}
+	case !isInsecure:
+		access.needsOwnToken = true
+		access.publicMetrics = isLocal
+	case !isLocal:
+		return pageAccess{}, console.Usagef("--http %s is reachable from other hosts, so it needs a token: "+
+			"omit --insecure to have one created, or pass --http-token-file FILE", f.addr)
 	}
-	ip, err := netip.ParseAddr(host)
-	isLoopbackIP := err == nil && ip.IsLoopback()
-	isLocal := host == "localhost" || isLoopbackIP
-	if !isLocal && token == "" {
-		return "", "", console.Usagef("--http %s is reachable from other hosts: require a token with --http-token-file "+
-			"FILE\nto create one, run: openssl rand -hex 16 >FILE", f.addr)
-	}
-	return net.JoinHostPort(host, port), token, nil
-}
-
-func readToken(file string) (string, error) {
-	text, err := textfile.Read(file, console.MaxLine, textfile.Anyone)
-	if err != nil {
-		return "", console.Usagef("--http-token-file: %w", err)
-	}
-	token := strings.TrimSpace(text)
-	if len(token) < minToken {
-		return "", console.Usagef("--http-token-file %s: the token is %d bytes long, but must be at least %d", file, len(token), minToken)
-	}
-	return token, nil
+	return access, nil
 }
 
 // pageLimits leave most of the usual 1024 file descriptors to the collector's peers and database.
@@ -120,12 +115,15 @@ func ownAddress() string {
 	return "127.0.0.1"
 }
 
-// servePage starts serving the page on addr, as returned by check.
-func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer, error) {
-	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
+// servePage starts serving the page. It completes opt from access.
+func servePage(ctx context.Context, access pageAccess, opt page.Options) (*pageServer, error) {
+	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", access.addr)
 	if err != nil {
 		return nil, fmt.Errorf("--http: %w", err)
 	}
+	opt.Token = access.token.text
+	opt.TokenFile = access.token.file
+	opt.PublicMetrics = access.publicMetrics
 	p := page.New(opt)
 	s := &pageServer{
 		page: p, done: make(chan struct{}), url: pageURL(ln.Addr()),

@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -23,12 +25,15 @@ func TestCollectServesThePage(t *testing.T) {
 	c := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "log", "collect", "--name", "col", "--db", db, "--http", "127.0.0.1:0")...)
 	c.Want("the live page is at http://127.0.0.1:")
 	url := regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(c.Stdout.String())
+	c.Want("with the token in ")
+	token := strings.TrimSpace(string(check.Must(os.ReadFile(db + tokenSuffix))))
 	get := func(path string) string {
 		t.Helper()
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+path, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
+		req.Header.Set("Authorization", "Bearer "+token)
 		res, err := http.DefaultClient.Do(req)
 		if err != nil {
 			t.Fatal(err)
@@ -68,24 +73,74 @@ func TestPageFlags(t *testing.T) {
 	good, short := write("good", "0123456789abcdef0123456789abcdef\n"), write("short", "sesame\n")
 	for _, c := range []struct {
 		flags      pageFlags
+		isInsecure bool
 		addr, want string
 	}{
-		{pageFlags{}, "", ""},
-		{pageFlags{addr: ":8080"}, "127.0.0.1:8080", ""},
-		{pageFlags{addr: "[::1]:0"}, "[::1]:0", ""},
-		{pageFlags{addr: "localhost:80"}, "localhost:80", ""},
-		{pageFlags{addr: "0.0.0.0:80", tokenFile: good}, "0.0.0.0:80", ""},
-		{pageFlags{addr: "0.0.0.0:80"}, "", "--http-token-file FILE"},
-		{pageFlags{addr: "host.example:80"}, "", "--http-token-file FILE"},
-		{pageFlags{addr: "8080"}, "", "expected host:port"},
-		{pageFlags{addr: ":http"}, "", "expected host:port"},
-		{pageFlags{addr: ":80", tokenFile: short}, "", "must be at least 16"},
-		{pageFlags{addr: ":80", tokenFile: filepath.Join(dir, "none")}, "", syscall.ENOENT.Error()},
-		{pageFlags{tokenFile: good}, "", "requires --http"},
+		{pageFlags{}, false, "", ""},
+		{pageFlags{addr: ":8080"}, false, "127.0.0.1:8080", ""},
+		{pageFlags{addr: "[::1]:0"}, true, "[::1]:0", ""},
+		{pageFlags{addr: "localhost:80"}, true, "localhost:80", ""},
+		{pageFlags{addr: "0.0.0.0:80", tokenFile: good}, true, "0.0.0.0:80", ""},
+		{pageFlags{addr: "0.0.0.0:80"}, false, "0.0.0.0:80", ""},
+		{pageFlags{addr: "0.0.0.0:80"}, true, "", "--http-token-file FILE"},
+		{pageFlags{addr: "host.example:80"}, true, "", "--http-token-file FILE"},
+		{pageFlags{addr: "8080"}, false, "", "expected host:port"},
+		{pageFlags{addr: ":http"}, false, "", "expected host:port"},
+		{pageFlags{addr: ":80", tokenFile: short}, false, "", "must be at least 16"},
+		{pageFlags{addr: ":80", tokenFile: filepath.Join(dir, "none")}, false, "", syscall.ENOENT.Error()},
+		{pageFlags{tokenFile: good}, false, "", "requires --http"},
 	} {
-		addr, _, err := c.flags.check()
-		if addr != c.addr || (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%+v: %q, %v; want %q, %q", c.flags, addr, err, c.addr, c.want)
+		access, err := c.flags.check(c.isInsecure)
+		if access.addr != c.addr || (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: %q, %v; want %q, %q", c.flags, access.addr, err, c.addr, c.want)
+		}
+	}
+}
+
+func TestOtherHostsNeedTheTokenForMetricsToo(t *testing.T) {
+	access := check.Must((&pageFlags{addr: "0.0.0.0:80"}).check(false))
+	check.Equal(t, "access", access, pageAccess{addr: "0.0.0.0:80", needsOwnToken: true})
+}
+
+func TestWhoCanOpenThePage(t *testing.T) {
+	t.Setenv("ZYRE_INSECURE", "true")
+	given := clitest.WriteFile(t, "token", "0123456789abcdef\n")
+	for _, c := range []struct {
+		flags         []string
+		page, metrics int
+	}{
+		{nil, 401, 200},
+		{[]string{"--insecure"}, 200, 200},
+		{[]string{"--http-token-file", given}, 401, 401},
+		{[]string{"--http-token-file", given, "--insecure"}, 401, 401},
+	} {
+		args := append([]string{"log", "collect", "--db", filepath.Join(t.TempDir(), "log.db"), "--http", ":0"}, c.flags...)
+		collector := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), args...)...)
+		collector.Want("the live page is at")
+		address := regexp.MustCompile(`http://\S+`).FindString(collector.Stdout.String())
+		for path, want := range map[string]int{"": c.page, "api/v1/entries": c.page, "metrics": c.metrics} {
+			req := check.Must(http.NewRequestWithContext(t.Context(), http.MethodGet, address+path, nil))
+			req.Close = true
+			res := check.Must(http.DefaultClient.Do(req))
+			check.NoError(t, res.Body.Close())
+			check.Equal(t, fmt.Sprint(c.flags, " /", path), res.StatusCode, want)
+		}
+		check.Equal(t, "exit code", collector.Interrupt(), cli.ExitOK)
+	}
+}
+
+func TestOnlyATerminalGetsTheToken(t *testing.T) {
+	token := pageToken{text: "open sesame", file: "log.db-page.token"}
+	for _, asJSON := range []bool{false, true} {
+		for _, isTerminal := range []bool{false, true} {
+			var printed strings.Builder
+			out := console.NewPrinter(&printed, asJSON)
+			printPage(out, console.Palette{}, "http://host/", token, isTerminal)
+			check.NoError(t, out.Flush())
+			want := map[bool]string{true: "http://host/?token=open+sesame", false: token.file}[isTerminal]
+			if got := printed.String(); !strings.Contains(got, want) || strings.Contains(got, "sesame") != isTerminal {
+				t.Errorf("terminal %v: %s", isTerminal, got)
+			}
 		}
 	}
 }

@@ -68,8 +68,13 @@ func openSpool(path string) (*spool, error) {
 
 // isForeign reports whether someone else may have put a file where the spool belongs.
 func isForeign(path string, entry fs.FileInfo) bool {
+	return disk.HasHardLinks(entry) || isPlanted(path, entry)
+}
+
+// isPlanted reports whether another user may have created the file at path in a directory that all users share.
+func isPlanted(path string, entry fs.FileInfo) bool {
 	dir, err := os.Stat(filepath.Dir(path))
-	return err != nil || disk.HasHardLinks(entry) || disk.AccessOf(entry).IsPlantedIn(disk.AccessOf(dir))
+	return err != nil || disk.AccessOf(entry).IsPlantedIn(disk.AccessOf(dir))
 }
 
 // add appends records. After an error, the spool must be cleared before it gets more.

@@ -55,10 +55,18 @@ func (f *storeFlags) locate(isCollector bool) (db, dsn string) {
 		db = os.Getenv(envLogDB)
 		dsn = os.Getenv(envLogDSN)
 	}
-	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && isCollector && len(dirs) > 0 {
-		db = filepath.Join(dirs[0], "mesh.db")
+	if dir := stateDir(); db == "" && dsn == "" && isCollector && dir != "" {
+		db = filepath.Join(dir, "mesh.db")
 	}
 	return db, dsn
+}
+
+// stateDir returns the first of the service's state directories, or "" if there is none.
+func stateDir() string {
+	if dirs := filepath.SplitList(os.Getenv(envState)); len(dirs) > 0 {
+		return dirs[0]
+	}
+	return ""
 }
 
 // open opens the log that the flags select.

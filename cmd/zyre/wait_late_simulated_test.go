@@ -114,7 +114,7 @@ func TestAPipedChatWaitsForThePeopleThatItNames(t *testing.T) {
 func TestALateCollectorGetsALongLogWithoutDelayingIt(t *testing.T) {
 	long.Only(t)
 	const lines = zrelog.DefaultRecords + 1
-	c := sendingCommand{command: "log write -", stdin: "first\n" + strings.Repeat("x\n", lines) + "last\n", peer: "log tail", proof: "last"}
+	c := sendingCommand{command: "log write - --require-store=false", stdin: "first\n" + strings.Repeat("x\n", lines) + "last\n", peer: "log tail", proof: "last"}
 	waitScene{outage: time.Hour, hasAnn: true, signalAfter: 2 * time.Second}.play(t, c).expect(t, "ann", 3*time.Second, true)
 	c.proof = "first"
 	waitScene{outage: 6 * time.Second, hasAnn: true}.play(t, c).expect(t, "bob", 10*time.Second, false)
@@ -123,7 +123,7 @@ func TestALateCollectorGetsALongLogWithoutDelayingIt(t *testing.T) {
 func TestACollectorThatIsTooLateCausesAWarning(t *testing.T) {
 	long.Only(t)
 	line := strings.Repeat("x", zrelog.MaxText) + "\n"
-	c := sendingCommand{command: "log write -", stdin: strings.Repeat(line, 33<<20/len(line)) + "last\n", peer: "log tail", proof: "last"}
+	c := sendingCommand{command: "log write - --require-store=false", stdin: strings.Repeat(line, 33<<20/len(line)) + "last\n", peer: "log tail", proof: "last"}
 	r := waitScene{outage: 6 * time.Second, hasAnn: true}.play(t, c)
 	r.expect(t, "bob", 15*time.Second, false)
 	if !strings.Contains(r.stderr, "1 collector connected too late") {

@@ -54,7 +54,7 @@ var sendingCommands = map[string]sendingCommand{
 	"pub":        {command: "pub news hello", peer: "sub news", proof: "hello", healthy: settled},
 	"call --all": {command: "call echo hello --all", peer: "echo", proof: "NAME", healthy: settled},
 	"publish":    {command: "publish hello", peer: "receive DIR", proof: "hello", healthy: settled},
-	"log write":  {command: "log write hello", peer: "log tail", proof: "hello", healthy: quick},
+	"log write":  {command: "log write hello --require-store=false", peer: "log tail", proof: "hello", healthy: quick},
 	"chat":       {command: "chat --group G", stdin: "hello\n", peer: "listen --group G", proof: "hello", healthy: settled},
 	"peers":      {command: "peers", peer: "listen", proof: "NAME", healthy: listing},
 	"services":   {command: "services", peer: "echo", proof: "NAME", healthy: listing},

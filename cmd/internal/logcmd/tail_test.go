@@ -39,7 +39,7 @@ func TestTailPrintsItsLastFoldedRowsWhenItStops(t *testing.T) {
 	port := clitest.Port(t)
 	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail", "--fold")...)
 	tail.Want("collects at")
-	if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "log", "write", "pump failed")...); code != cli.ExitOK {
+	if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "log", "write", "pump failed", "--require-store=false")...); code != cli.ExitOK {
 		t.Fatalf("log write: exit code %d, %s", code, stderr)
 	}
 	if code := tail.Interrupt(); code != cli.ExitOK { // The row is younger than foldDelay.

@@ -45,9 +45,10 @@ line, or its JSON or logfmt time, which must have a zone or be a Unix time.
 Other lines, and those from the future, get the time at which they were read.
 
 The command succeeds if at least one collector has committed the lines, and
-warns about the others. If only "log tail" has received them, it succeeds with a
-warning, unless --require-store is set. It fails if no collector appears within
---wait.
+warns about the others. It fails if no collector appears within --wait. While
+only "log tail" receives the lines, it keeps reading its input, and fails at the
+end. --require-store holds the lines for a collector instead, and
+--require-store=false accepts a tail, with a warning.
 
 During an outage, the command keeps reading into a buffer of 4 MiB. A full
 buffer applies backpressure. Only then, or at the end of the input, does it give
@@ -75,7 +76,7 @@ it has not read to the end.`,
 	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
 	fs.BoolVar(&f.parse, "parse", false, "read levels and attributes from the lines, and join stack traces")
 	fs.BoolVar(&f.originalTime, "original-time", false, "with --parse, give each record the time that its line states")
-	fs.BoolVar(&f.requireStore, "require-store", false, "fail unless the lines are stored: do not count \"log tail\" as a collector")
+	fs.BoolVar(&f.requireStore, "require-store", true, "fail unless the lines are stored; if given, also do not let \"log tail\" consume them")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
 	return cmd
@@ -102,11 +103,13 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 		attrs[key] = value
 	}
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-		w := &writer{level: level, attrs: attrs, usesOriginalTime: f.originalTime}
-		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, requireStore: f.requireStore}
+		text := strings.Join(args, " ")
+		// By default, a piped program keeps running while only a tail takes its lines. TEXT has no such program.
+		awaitsStore := f.requireStore && (text != "-" || cmd.Flags().Changed("require-store"))
+		w := &writer{level: level, attrs: attrs, usesOriginalTime: f.originalTime, mustStore: f.requireStore}
+		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, awaitsStore: awaitsStore}
 		w.stderr = cmd.ErrOrStderr()
 		w.reporter.SetLevel(zrelog.Debug)
-		text := strings.Join(args, " ")
 		switch {
 		case text == "-" && f.parse:
 			return newParsingWriter(w).copy(ctx, cmd.InOrStdin())

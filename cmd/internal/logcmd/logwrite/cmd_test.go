@@ -20,7 +20,7 @@ func TestLinesReachTheCollector(t *testing.T) {
 	tail.Want("collects at") // "log tail" omits lines from before its start.
 	write := func(stdin string, args ...string) {
 		t.Helper()
-		args = clitest.OnLoopback(port, append([]string{"log", "write", "--wait", "1m"}, args...)...)
+		args = clitest.OnLoopback(port, append([]string{"log", "write", "--wait", "1m", "--require-store=false"}, args...)...)
 		if code, _, stderr := clitest.Execute(t, stdin, args...); code != cli.ExitOK {
 			t.Fatalf("exit code %d: %s", code, stderr)
 		}
@@ -39,6 +39,23 @@ func TestLinesReachTheCollector(t *testing.T) {
 	tail.Want(", last")
 	if got := strings.Count(tail.Stdout.String(), "line-"); got != count {
 		t.Errorf("%d of %d lines have arrived", got, count)
+	}
+}
+
+func TestWriteFailsIfOnlyATailGetsTheLines(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail")...)
+	tail.Want("collects at")
+	input := strings.Repeat(strings.Repeat("x", 20_000)+"\n", 250) + "last\n" // more than the buffer
+	code, _, stderr := clitest.Execute(t, input, clitest.OnLoopback(port, "log", "write", "--wait", "1m", "-")...)
+	if code != cli.ExitFailure || !strings.Contains(stderr, "--require-store=false") || strings.Contains(stderr, "not sent") {
+		t.Errorf("exit code %d, %q", code, stderr)
+	}
+	tail.Want("last")
+	code, _, stderr = clitest.Execute(t, "", clitest.OnLoopback(port, "log", "write", "--wait", "100ms", "text")...)
+	if code != cli.ExitFailure || !strings.Contains(stderr, "zyre log collect") {
+		t.Errorf("TEXT: exit code %d, %q", code, stderr)
 	}
 }
 

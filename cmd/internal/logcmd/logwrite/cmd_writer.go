@@ -20,7 +20,10 @@ import (
 // lastLinesTime is how long a pipe is still read after a signal, which may also be stopping the program that writes to it.
 const lastLinesTime = 5 * time.Second
 
-var errNodeStopped = errors.New("the node has stopped")
+var (
+	errNodeStopped = errors.New("the node has stopped")
+	errNotStored   = errors.New(`lines were not stored: only "zyre log tail", or a collector that filters them, has answered`)
+)
 
 // A writer passes lines to a reporter, with backpressure from the collectors. It can be used once.
 type writer struct {
@@ -29,6 +32,7 @@ type writer struct {
 	level            zrelog.Level
 	attrs            map[string]any
 	usesOriginalTime bool
+	mustStore        bool // lines that only a tail has received are an error
 
 	total     int           // lines that were written
 	isRefused bool          // the reporter has refused a line
@@ -65,12 +69,22 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 		return err
 	case w.isRefused:
 		return errNodeStopped
-	case w.isLossy || w.latest.stored < w.latest.last:
-		w.warnf("lines were not stored: only \"zyre log tail\", or a collector that filters them, has answered; use --require-store to make that an error")
 	}
 	if readErr != nil {
-		return fmt.Errorf("standard input: %w", readErr)
+		readErr = fmt.Errorf("standard input: %w", readErr)
 	}
+	return errors.Join(w.checkStored(), readErr)
+}
+
+// checkStored returns an error, or warns, if the delivery has released lines that no collector has stored.
+func (w *writer) checkStored() error {
+	switch {
+	case !w.isLossy && w.latest.stored >= w.latest.last:
+		return nil
+	case w.mustStore:
+		return fmt.Errorf("%w: start \"zyre log collect\", or pass --require-store=false", errNotStored)
+	}
+	w.warnf("%v", errNotStored)
 	return nil
 }
 
@@ -78,11 +92,11 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 // of a file. An error says how many units were sent.
 func (w *writer) deliverInput(ctx context.Context, r io.Reader, unit string, read func(io.Reader) error) error {
 	err := w.deliver(ctx, graceOf(r), func(reading context.Context) error { return read(lifecycle.InterruptibleInput(reading, r)) })
-	if err != nil {
+	if err != nil && !errors.Is(err, errNotStored) {
 		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
 			err, console.Count(w.buffer.delivered, unit), w.total-w.buffer.delivered)
 	}
-	return nil
+	return err
 }
 
 // graceOf returns how long r is still read after a signal. Files and terminals are not.

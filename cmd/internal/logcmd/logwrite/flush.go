@@ -41,13 +41,13 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, sinc
 type delivery struct {
 	warnings
 
-	node         *zyre.Node
-	reporter     *zrelog.Reporter
-	wait         time.Duration // how long a collector may take to appear, or to be replaced
-	holdsLines   bool          // see hooks.Reporter.Hold
-	requireStore bool
-	isArgument   bool // the lines are from the command line, so a script is waiting
-	buffer       *buffer
+	node        *zyre.Node
+	reporter    *zrelog.Reporter
+	wait        time.Duration // how long a collector may take to appear, or to be replaced
+	holdsLines  bool          // see hooks.Reporter.Hold
+	awaitsStore bool          // tails do not count as collectors
+	isArgument  bool          // the lines are from the command line, so a script is waiting
+	buffer      *buffer
 
 	// The rest belongs to run.
 	recipients

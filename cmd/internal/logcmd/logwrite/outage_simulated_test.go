@@ -66,7 +66,7 @@ func startPipeline(lan *zyretest.LAN, wait time.Duration, requireStore bool) *pi
 		reporter := zrelog.Attach(node, zrelog.Options{Records: 64}) // Only holding keeps more lines.
 		defer reporter.Close()
 		defer r.Close()
-		w := writer{delivery: delivery{node: node, reporter: reporter, wait: wait, requireStore: requireStore, warnings: warnings{stderr: &p.stderr}}}
+		w := writer{delivery: delivery{node: node, reporter: reporter, wait: wait, awaitsStore: requireStore, warnings: warnings{stderr: &p.stderr}}}
 		p.result <- w.copy(signaled, r)
 		return nil
 	})

@@ -22,7 +22,7 @@ func TestParsedLinesReachTheCollector(t *testing.T) {
 	tail.Want("collects at")
 	write := func(stdin string, args ...string) {
 		t.Helper()
-		args = clitest.OnLoopback(port, append([]string{"log", "write", "--parse", "--wait", "1m"}, args...)...)
+		args = clitest.OnLoopback(port, append([]string{"log", "write", "--require-store=false", "--parse", "--wait", "1m"}, args...)...)
 		if code, _, stderr := clitest.Execute(t, stdin, args...); code != cli.ExitOK {
 			t.Fatalf("exit code %d: %s", code, stderr)
 		}
@@ -64,7 +64,7 @@ func TestOriginalTimesReachATail(t *testing.T) {
 		t.Helper()
 		stamp := time.Now().Add(-age).UTC().Format("2006-01-02T15:04:05")
 		lines := strings.Repeat("time="+stamp+"Z msg=late\n", 2)
-		code, _, stderr := clitest.Execute(t, lines, clitest.OnLoopback(port, "log", "write", "--parse", "--original-time", "--wait", "1m", "-")...)
+		code, _, stderr := clitest.Execute(t, lines, clitest.OnLoopback(port, "log", "write", "--require-store=false", "--parse", "--original-time", "--wait", "1m", "-")...)
 		check.Equal(t, "exit code", code, cli.ExitOK)
 		tail.Want(`"type":"LOG","time":"` + stamp)
 		return stderr

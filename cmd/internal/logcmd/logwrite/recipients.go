@@ -63,7 +63,7 @@ func (all *recipients) allSendAcks() bool {
 func (d *delivery) observe(input inputState) hooks.LogProgress {
 	last, isFull := d.buffer.state()
 	p := hooks.Of(d.reporter).Progress()
-	if d.requireStore {
+	if d.awaitsStore {
 		p.Collectors = slices.DeleteFunc(p.Collectors, func(c hooks.LogCollector) bool { return c.IsTail })
 		p.Tails = hooks.LogReach{}
 	}

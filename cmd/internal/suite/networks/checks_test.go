@@ -121,7 +121,7 @@ func (p pair) checkFile(from, to *host) { p.finishTransfer(p.startTransfer(from,
 func (p pair) checkLog(from, to *host) {
 	text := rand.Text()
 	writer, collector := p.startBoth(
-		from, []string{"log", "write", text, "--wait", waitTimeout.String()},
+		from, []string{"log", "write", text, "--require-store=false", "--wait", waitTimeout.String()},
 		to, []string{"log", "tail", "--history", "--event", "text"})
 	writer.Finish()
 	collector.Expect(fields{"type": "LOG", "name": from.name, "text": text})

@@ -67,13 +67,13 @@ var tasks = []row{
 	{name: "map ls", args: "map ls m", peers: []string{keeper}, prepare: newEntry, product: true, done: "grep value stdout"},
 	{name: "map del", args: "map del m key", peers: []string{keeper}, prepare: newEntry, done: "zyre map ls m >left && ! grep value left"},
 	{
-		name: "log write", args: "log write - --wait 60s", peers: []string{"exec zyre log tail >sink"}, prepare: "await grep collects sink",
+		name: "log write", args: "log write - --wait 60s --require-store=false", peers: []string{"exec zyre log tail >sink"}, prepare: "await grep collects sink",
 		input: true, begun: "grep START sink", done: "grep START sink",
 	},
 
 	// An interruption must not hide that these jobs are incomplete.
 	{
-		name: "log write FILE", args: "log write - --wait 60s <lines", peers: []string{"exec zyre log tail >sink"},
+		name: "log write FILE", args: "log write - --wait 60s --require-store=false <lines", peers: []string{"exec zyre log tail >sink"},
 		prepare: "yes line | head -n 2000000 >lines; echo END >>lines", costly: true, begun: "grep -q line sink", done: endArrived,
 	},
 	{

@@ -39,7 +39,8 @@ prints them in full, as "text" or, for binary data, as "body64".
 
 You also get the values that publishers retain ("zyre pub --stay"). If messages
 may be missing, a warning goes to standard error. Instead of that, --json sets
-"after_gap" or "dropped"; it marks retained values with "retained".`,
+"after_gap" or "dropped"; it marks retained values with "retained". If the
+output is so slow that messages are dropped, the exit code is 1.`,
 		Example: `  zyre sub 'home/+/temperature' 'alarm/#'
   zyre sub '#' --for 10s --json
   zyre sub build/done --count 1   # wait for one message`,
@@ -92,26 +93,29 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, s.duration)
 	defer cancel()
 	s.shutdown.Receive(func() error {
-		s.follow(node, sub, out)
-		return nil
+		return s.follow(node, sub, out)
 	})
 	<-ctx.Done()
 	return nil
 }
 
-// follow prints messages until the subscription ends, or --count is reached.
-func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *console.Printer) {
+// follow prints messages until the subscription ends, or --count is reached. It returns an error if
+// the subscription has dropped messages before that.
+func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *console.Printer) error {
 	printed := 0
+	dropped := 0
 	for m, err := range sub.Messages(context.Background()) {
 		if err != nil {
-			return
+			break
 		}
+		dropped += m.Dropped
 		s.print(node, out, &m)
 		_ = out.Flush() // The stream stops the command, and counts the remaining lines.
 		if printed++; printed == s.count {
-			return
+			break
 		}
 	}
+	return lifecycle.Undelivered(dropped, "the output was too slow: read it faster, or redirect it to a file")
 }
 
 func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {

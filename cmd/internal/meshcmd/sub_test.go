@@ -3,6 +3,7 @@ package meshcmd
 import (
 	"context"
 	"errors"
+	"io"
 	"strings"
 	"testing"
 
@@ -25,26 +26,37 @@ func (o *hookedOutput) Write(b []byte) (int, error) {
 	return o.Builder.Write(b)
 }
 
-func TestSubPrintsTheMessagesThatArrivedBeforeItsEnd(t *testing.T) {
-	const messages = 100
-	node := zyretest.Start(t, zyre.Config{Discard: true})
+// subscribeToBurst runs "sub" with a queue of that length, while 100 messages arrive.
+func subscribeToBurst(t *testing.T, queue, count int) (printed int, err error) {
+	node := zyretest.Start(t, zyre.Config{Discard: true, Limits: zyre.Limits{SubscriptionMsgs: queue}})
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
 	// The reader is so slow that the time is over while it reads the READY line.
 	stdout := &hookedOutput{onFirst: func() {
-		for range messages {
+		for range 100 {
 			if err := node.Publish(ctx, "a", []byte("text")); err != nil {
 				t.Error(err)
 			}
 		}
 		end()
 	}}
-	s := subscriber{filters: []string{"a"}, shutdown: new(lifecycle.Shutdown)}
-	err := s.run(s.shutdown.Begin(ctx), node, console.NewPrinter(stdout, false))
-	if err := errors.Join(err, s.shutdown.Finish(func() error { return lifecycle.Quit(node) })); err != nil {
-		t.Error(err)
+	s := subscriber{filters: []string{"a"}, count: count, stderr: io.Discard, shutdown: new(lifecycle.Shutdown)}
+	err = s.run(s.shutdown.Begin(ctx), node, console.NewPrinter(stdout, false))
+	err = errors.Join(err, s.shutdown.Finish(func() error { return lifecycle.Quit(node) }))
+	return strings.Count(stdout.String(), " MESSAGE "), err
+}
+
+func TestSubPrintsTheMessagesThatArrivedBeforeItsEnd(t *testing.T) {
+	if printed, err := subscribeToBurst(t, 0, 0); printed != 100 || err != nil {
+		t.Errorf("printed %d of 100 messages: %v", printed, err)
 	}
-	if got := strings.Count(stdout.String(), " MESSAGE "); got != messages {
-		t.Errorf("printed %d of %d messages", got, messages)
+}
+
+func TestSubFailsIfItHasDroppedMessages(t *testing.T) {
+	if printed, err := subscribeToBurst(t, 30, 0); printed != 30 || err == nil || !strings.Contains(err.Error(), "70 messages") {
+		t.Errorf("printed %d messages: %v", printed, err)
+	}
+	if printed, err := subscribeToBurst(t, 0, 1); printed != 1 || err != nil {
+		t.Errorf("with --count 1, printed %d messages: %v", printed, err)
 	}
 }

@@ -135,6 +135,13 @@ func (sm *Map) holders(key string) int {
 	return sm.machine.Holders(key)
 }
 
+// hasUnshared implements hooks.Map.HasUnshared.
+func (sm *Map) hasUnshared() bool {
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	return sm.machine.HasUnshared()
+}
+
 // Get returns the entry for key from the local replica, and reports whether it exists. A closed map
 // still returns its last content.
 func (sm *Map) Get(key string) (Entry, bool) {

@@ -75,6 +75,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		waits:     map[*member.Wait]chan struct{}{},
 	}
 	hooks.Of(sm).Holders = sm.holders
+	hooks.Of(sm).HasUnshared = sm.hasUnshared
 	sm.layer = &hooks.Layer{Name: fmt.Sprintf("shared map %q", name), Close: sm.Close}
 	for phase := range sm.reached {
 		sm.reached[phase] = make(chan struct{})

@@ -2,9 +2,12 @@ package pipe
 
 import (
 	"errors"
+	"fmt"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -94,6 +97,47 @@ func TestLaterTrafficToARecipientDoesNotFailASession(t *testing.T) {
 				}
 				if err := ann.finish(); err != nil {
 					t.Errorf("expired %v: %v", hasExpired, err)
+				}
+			})
+		})
+	}
+}
+
+func TestAMapWriteMustReachAFileOrAnotherReplica(t *testing.T) {
+	write := func(c *client) { c.ask("map.set", `"map":"m","key":"k"`, `"result"`) }
+	join := func(c *client) { c.ask("map.watch", `"map":"m"`, `"result":{}`) }
+	for name, c := range map[string]struct {
+		play func(t *testing.T, ann, bob *client)
+		want error
+	}{
+		"alone":    {func(_ *testing.T, ann, _ *client) { write(ann) }, errWritesLost},
+		"deletion": {func(_ *testing.T, ann, _ *client) { ann.ask("map.del", `"map":"m","key":"k"`, `"result"`) }, errWritesLost},
+		"no write": {func(_ *testing.T, ann, _ *client) { join(ann) }, nil},
+		"file": {func(t *testing.T, ann, _ *client) {
+			ann.ask("map.keep", fmt.Sprintf(`"map":"m","file":%q`, filepath.Join(t.TempDir(), "m.map")), `"result":{}`)
+			write(ann)
+		}, nil},
+		"earlier replica": {func(_ *testing.T, ann, bob *client) { join(bob); write(ann) }, nil},
+		"later replica":   {func(_ *testing.T, ann, bob *client) { write(ann); join(bob) }, nil},
+		"a replica has come and gone": {func(t *testing.T, ann, bob *client) {
+			write(ann)
+			join(bob)
+			check.NoError(t, bob.finish())
+			ann.want(`"type":"EXIT"`)
+		}, nil},
+		"the replica had left": {func(t *testing.T, ann, bob *client) {
+			join(bob)
+			write(ann)
+			check.NoError(t, bob.finish())
+			ann.want(`"type":"EXIT"`)
+			write(ann)
+		}, errWritesLost},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T, ann, bob *client) {
+				c.play(t, ann, bob)
+				if err := ann.finish(); !errors.Is(err, c.want) {
+					t.Errorf("got %v, want %v", err, c.want)
 				}
 			})
 		})

@@ -28,6 +28,8 @@ const (
 	maxWatches = 64 // per map
 )
 
+var errWritesLost = errors.New("map writes are lost")
+
 // openMaps holds the maps that the node has joined. The first request for a map joins it.
 type openMaps struct {
 	mu      sync.Mutex
@@ -65,12 +67,17 @@ func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string, op
 	return m, err
 }
 
-// Close leaves all maps, which ends their watches. All tasks must have finished.
+// Close leaves all maps, which ends their watches. It fails if that loses a write. All tasks must have finished.
 func (o *openMaps) Close(ctx context.Context) error {
 	var err error
-	for _, m := range o.byName {
-		if m.Map != nil {
-			err = errors.Join(err, m.Close(ctx))
+	for name, m := range o.byName {
+		if m.Map == nil {
+			continue
+		}
+		err = errors.Join(err, m.Close(ctx))
+		if m.file == "" && hooks.Of(m.Map).HasUnshared() {
+			err = errors.Join(err, fmt.Errorf("%w: map %s has no other replica and no file: "+
+				`run "zyre map keep", or send map.keep first`, errWritesLost, name))
 		}
 	}
 	return err

@@ -35,6 +35,8 @@ type Machine struct {
 	err     error
 	fx      Effects
 
+	hasUnshared bool // see HasUnshared
+
 	key   curve.Key
 	rules Rules // nil without a roster
 	own   Rights

@@ -139,7 +139,10 @@ func (m *Machine) Served(q *Question, complete bool) {
 	m.held = slices.DeleteFunc(m.held, func(other *Question) bool { return other == q })
 	if p := q.member; p != nil {
 		p.serving--
-		p.served = p.served || (complete && !q.waited)
+		if complete && !q.waited {
+			p.served = true
+			m.hasUnshared = false
+		}
 		if complete && q.difference != nil {
 			p.sentFor = q.difference
 		}

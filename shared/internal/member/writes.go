@@ -30,7 +30,7 @@ func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration
 		return err
 	}
 	m.endOverdue(now, key) // The new stamp has to be greater.
-	return m.wrote(now, m.content.Set(m.steady(now), key, value, ttl, bound))
+	return m.wroteOwn(now, m.content.Set(m.steady(now), key, value, ttl, bound))
 }
 
 // Delete removes a value. The phase must be Open.
@@ -38,7 +38,7 @@ func (m *Machine) Delete(now mono.Time, key string) error {
 	if err := m.checkOwn(key); err != nil {
 		return err
 	}
-	return m.wrote(now, m.content.Delete(m.steady(now), key))
+	return m.wroteOwn(now, m.content.Delete(m.steady(now), key))
 }
 
 // checkOwn returns an error if this member may not write a key.
@@ -95,6 +95,18 @@ func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (writte
 	}
 	return m.content.Select(key, func(e *engine.Entry) bool { return !e.Bound }), nil
 }
+
+// wroteOwn is like wrote, for a write of this member.
+func (m *Machine) wroteOwn(now mono.Time, err error) error {
+	if err == nil && !slices.ContainsFunc(m.order, func(p *member) bool { return p.responds }) {
+		m.hasUnshared = true
+	}
+	return m.wrote(now, err)
+}
+
+// HasUnshared reports whether this member has written an entry while it knew of no other replica, and no
+// member has synchronized with it since.
+func (m *Machine) HasUnshared() bool { return m.hasUnshared }
 
 // wrote sends the entries of a write, and returns err.
 func (m *Machine) wrote(now mono.Time, err error) error {

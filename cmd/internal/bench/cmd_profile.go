@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 )
 
 // profiled adds the --cpu-profile flag to cmd and its subcommands.
@@ -15,9 +16,12 @@ func profiled(cmd *cobra.Command) {
 	var path string
 	var file *os.File
 	cli.PathVar(cmd.PersistentFlags(), &path, "cpu-profile", "write a CPU profile for 'go tool pprof' to this `file`")
-	cmd.PersistentPreRunE = func(*cobra.Command, []string) (err error) {
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if path == "" {
 			return nil
+		}
+		if err := outfile.Check(cmd, path, outfile.Other); err != nil {
+			return fmt.Errorf("--cpu-profile: %w", err)
 		}
 		if file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666); err != nil {
 			return fmt.Errorf("--cpu-profile: %w", err)

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -21,13 +22,16 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	if err := e.refuseOpenMesh(flags); err != nil {
 		return err
 	}
+	if err := e.checkOutputs(cmd); err != nil {
+		return err
+	}
 	keptResults := ""
 	if e.keepsResults {
 		keptResults = e.results
 	}
 	output, err := openReport(reportConfig{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
-		Secrets: secrets.RedactEnv(e.options.Env), Results: keptResults, Reports: e.reports, Live: e.live,
+		Secrets: secrets.RedactEnv(e.options.Env), Results: keptResults, Reports: e.reports, Live: e.live, AllowEmpty: e.allowEmpty,
 		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(), Charsets: f.charsets,
 	})
 	if err != nil {
@@ -73,6 +77,17 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 			return Run(ctx, m, cfg, cmd.InOrStdin(), output)
 		}))
 	})
+}
+
+// checkOutputs returns an error if a report would replace stored data.
+func (e *eachFlags) checkOutputs(cmd *cobra.Command) error {
+	if err := outfile.Check(cmd, e.joblog, outfile.JobLog); err != nil {
+		return fmt.Errorf("--joblog: %w", err)
+	}
+	if err := outfile.Check(cmd, e.junit, outfile.Other); err != nil {
+		return fmt.Errorf("--junit: %w", err)
+	}
+	return nil
 }
 
 func (e *eachFlags) openResults() (*returnDir, error) {

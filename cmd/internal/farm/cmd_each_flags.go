@@ -12,17 +12,18 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 )
 
 const defaultResults = "zyre-results"
 
 // eachFlags holds the flags of "zyre call --each".
 type eachFlags struct {
-	on, resume, failFast, live        bool
-	jobs, retries                     int
-	with, junit, joblog               string
-	results, setup, teardown          string
-	env, returns, includes, junitFrom []string
+	on, resume, failFast, live, allowEmpty bool
+	jobs, retries                          int
+	with, junit, joblog                    string
+	results, setup, teardown               string
+	env, returns, includes, junitFrom      []string
 
 	// The parsed values of the flags.
 	options          Options
@@ -32,6 +33,7 @@ type eachFlags struct {
 
 func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&e.on, "each", false, "make one call for each line of standard input")
+	fs.BoolVar(&e.allowEmpty, "allow-empty", false, "succeed even if the input has no jobs")
 	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: no limit)")
 	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `directory`")
 	cli.PathVar(fs, &e.junit, "junit", "write the results to this `file` as JUnit XML")
@@ -53,7 +55,7 @@ func (e *eachFlags) add(fs *pflag.FlagSet) {
 func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	e := &f.each
 	needTree := []string{"include", "return", "results", "setup", "teardown", "junit-from"}
-	for _, name := range append([]string{"jobs", "with", "junit", "joblog", "resume", "fail-fast", "retries", "env", "live"}, needTree...) {
+	for _, name := range append([]string{"allow-empty", "jobs", "with", "junit", "joblog", "resume", "fail-fast", "retries", "env", "live"}, needTree...) {
 		if fs.Changed(name) && !e.on {
 			return console.Usagef("--%s needs --each, which reads the jobs from standard input", name)
 		}
@@ -85,7 +87,7 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 		return console.Usagef("--junit-from needs --junit, the file for the merged report")
 	case e.live && f.raw:
 		return console.Usagef("--live prefixes each line with its job, so it cannot be combined with --raw")
-	case e.junit != "" && e.junit == e.joblog:
+	case outfile.AreSame(e.junit, e.joblog):
 		return console.Usagef("--junit and --joblog must be different files")
 	case e.with == "":
 		return nil

@@ -20,6 +20,8 @@ const (
 	maxTitleInput = 200
 )
 
+var errNoJobs = errors.New("no jobs: standard input has no lines, so nothing ran")
+
 // reportConfig selects the outputs of a runReport.
 type reportConfig struct {
 	Service    string
@@ -31,6 +33,7 @@ type reportConfig struct {
 	Log        string           // path; empty for none
 	Resume     bool             // skip the jobs that are already in Log
 	Idempotent bool             // with Resume, skip only those that were ok
+	AllowEmpty bool             // an input without jobs is not an error
 	Secrets    secrets.Redactor // hidden in the JUnit file
 	Results    string           // the directory of returned files; empty if they are not kept
 	Palette    console.Palette
@@ -236,6 +239,9 @@ func (r *runReport) Progress(s Status) {
 // an error unless all jobs were ok.
 func (r *runReport) End(runErr error) error {
 	r.bar.clear()
+	if runErr == nil && r.results == 0 && !r.cfg.AllowEmpty {
+		runErr = fmt.Errorf("%w; check the command that lists the jobs, or pass --allow-empty", errNoJobs)
+	}
 	if r.stale > 0 {
 		r.Notice(fmt.Sprintf("%s in the job log came from a different version of the files; omit --resume to run all jobs",
 			console.Count(r.stale, "result")))
@@ -263,7 +269,7 @@ func (r *runReport) End(runErr error) error {
 // summary returns one line such as "9 jobs in 3.1 s: 7 ok, 2 failed".
 func (r *runReport) summary() string {
 	if r.status.Read == 0 {
-		return "warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs"
+		return errNoJobs.Error()
 	}
 	var parts []string
 	add := func(n int, what string) {

@@ -95,7 +95,12 @@ func TestTheFiles(t *testing.T) {
 }
 
 func TestTheSummary(t *testing.T) {
-	wantPrintedAs(t, &playReport(t, reportConfig{}, nil).stderr, "zyre: warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs\n")
+	if err := playReport(t, reportConfig{}, nil).err; !errors.Is(err, errNoJobs) {
+		t.Errorf("an input without jobs: %v", err)
+	}
+	allowed := playReport(t, reportConfig{AllowEmpty: true}, nil)
+	check.NoError(t, allowed.err)
+	wantPrintedAs(t, &allowed.stderr, "zyre: no jobs: standard input has no lines, so nothing ran\n")
 	wantPrintedAs(t, &playReport(t, reportConfig{}, errors.New("no worker")).stderr, "")
 	for failures, want := range map[int]string{100: "why\\n!\n", 101: "why\\n!\nand 1 more, which --joblog and --junit list\n"} {
 		got := playReport(t, reportConfig{}, nil, append(strings.Split(strings.Repeat("!", failures), ""), "ok")...).stderr.String()

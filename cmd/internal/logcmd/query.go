@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -127,13 +128,19 @@ func newLogExport() *cobra.Command {
 		Long: `Write all records that match the filters, oldest first, to FILE or standard
 output, as one JSON object per line or as CSV. Records that arrive during the
 export are included. An existing FILE is replaced only when the export is
-complete.`,
+complete, and never if it is a log, a key or other stored data.`,
 		Example: `  zyre log export --db mesh.db mesh.jsonl
   zyre log export --db mesh.db --csv --since 7d week.csv
   zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,
 		Args: cli.Paths(0, 1, "at most one FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form.json = !form.csv
+			toStdout := len(args) == 0 || args[0] == "-"
+			if !toStdout {
+				if err := outfile.Check(cmd, args[0], outfile.Other); err != nil {
+					return fmt.Errorf("%w\nFILE is the output; --db selects the log to export", err)
+				}
+			}
 			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
 				f.Oldest = true
 				write := func(w io.Writer) error {
@@ -146,7 +153,7 @@ complete.`,
 					}
 					return out.flush()
 				}
-				if len(args) == 0 || args[0] == "-" {
+				if toStdout {
 					return write(cmd.OutOrStdout())
 				}
 				return disk.Save(args[0], 0o600, write)

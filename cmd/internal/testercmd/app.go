@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -225,9 +227,12 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 		return fmt.Errorf("--dir: %w", err)
 	}
 	defer o.ReleaseDir()
-	if o.html != "" { // It may be inside --dir, which exists now.
-		if err := disk.CheckSavable(o.html); err != nil {
-			return fmt.Errorf("--html: %w", err)
+	if err := checkHTML(cmd, o.html); err != nil { // It may be inside --dir, which exists now.
+		return err
+	}
+	if o.Dir != "" {
+		if err := outfile.Check(cmd, filepath.Join(o.Dir, "faults.plan"), outfile.Plan); err != nil {
+			return fmt.Errorf("--dir: %w", err)
 		}
 	}
 	if err := o.PrepareDir(cmd.Context()); err != nil {

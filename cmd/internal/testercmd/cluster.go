@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/tester/cluster"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -106,6 +107,11 @@ func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 
 // run runs scenarios concurrently, and prints each result as it becomes available.
 func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cluster.Scenario) error {
+	for _, scenario := range play {
+		if err := outfile.Check(cmd, o.tracePath(scenario.Name), outfile.Trace); err != nil {
+			return fmt.Errorf("--trace: %w", err)
+		}
+	}
 	if err := netlab.Able(); err != nil {
 		return fmt.Errorf("zyre tester cluster %w", err)
 	}
@@ -170,7 +176,15 @@ func (o *clusterOptions) traceOf(scenario string) (*trace.Writer, error) {
 	if o.trace == "" {
 		return nil, nil
 	}
-	return trace.Create(filepath.Join(o.trace, scenario+".trace"))
+	return trace.Create(o.tracePath(scenario))
+}
+
+// tracePath returns the file for the trace of a scenario, or "" without --trace.
+func (o *clusterOptions) tracePath(scenario string) string {
+	if o.trace == "" {
+		return ""
+	}
+	return filepath.Join(o.trace, scenario+".trace")
 }
 
 // printScenarios lists the scenarios.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/remote"
@@ -57,13 +58,14 @@ Progress is printed to standard error. The format of plans is described at
 			if err := console.CheckValue("--team", zyre.Config{Groups: []string{o.team}}); err != nil {
 				return err
 			}
-			if o.html != "" {
-				if err := disk.CheckSavable(o.html); err != nil {
-					return fmt.Errorf("--html: %w", err)
-				}
+			if outfile.AreSame(o.html, o.trace) {
+				return console.Usagef("--html and --trace must be different files")
+			}
+			if err := checkHTML(cmd, o.html); err != nil {
+				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.mesh.JSON)
-			return withTrace(o.trace, func(w *trace.Writer) error { return o.run(cmd, out, p, cfg, w) })
+			return withTrace(cmd, o.trace, func(w *trace.Writer) error { return o.run(cmd, out, p, cfg, w) })
 		},
 	}
 	fs := cmd.Flags()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/check"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -57,6 +58,9 @@ Identify a node by its name or by a prefix of its ID. --kind accepts:
 			}
 			if o.svg != "" && len(o.pair) == 0 {
 				return console.Usagef("--svg requires --pair")
+			}
+			if err := outfile.Check(cmd, o.svg, outfile.Other); err != nil {
+				return fmt.Errorf("--svg: %w", err)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			return errors.Join(o.show(args[0], out), out.Flush())

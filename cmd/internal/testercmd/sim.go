@@ -67,7 +67,7 @@ prints it as a regression test for the node/testdata directory of this library.`
 				return console.Usagef("%v", err)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
-			err := withTrace(o.trace, func(w *trace.Writer) error { return o.run(cmd, out, w) })
+			err := withTrace(cmd, o.trace, func(w *trace.Writer) error { return o.run(cmd, out, w) })
 			return errors.Join(stopped(cmd.Context(), err), out.Flush())
 		},
 	}

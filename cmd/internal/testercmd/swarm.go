@@ -60,7 +60,7 @@ must connect to each other.
 				o.seed = rand.Uint64N(1_000_000)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
-			err := withTrace(o.trace, func(w *trace.Writer) error {
+			err := withTrace(cmd, o.trace, func(w *trace.Writer) error {
 				return o.run(cmd, out, w)
 			})
 			return errors.Join(stopped(cmd.Context(), err), out.Flush())

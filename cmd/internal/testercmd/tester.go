@@ -12,6 +12,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -85,9 +87,12 @@ func startHouse(sink actor.Sink) (*actor.Process, error) {
 var houseArgs = []string{"tester", "house"}
 
 // withTrace calls work with a writer for the trace file at path, or with nil if path is empty.
-func withTrace(path string, work func(*trace.Writer) error) error {
+func withTrace(cmd *cobra.Command, path string, work func(*trace.Writer) error) error {
 	if path == "" {
 		return work(nil)
+	}
+	if err := outfile.Check(cmd, path, outfile.Trace); err != nil {
+		return fmt.Errorf("--trace: %w", err)
 	}
 	w, err := trace.Create(path)
 	if err != nil {
@@ -95,6 +100,21 @@ func withTrace(path string, work func(*trace.Writer) error) error {
 	}
 	err = work(w)
 	return errors.Join(err, w.Close())
+}
+
+// checkHTML returns an error if the report of --html must not or cannot be saved at path, which may be empty.
+func checkHTML(cmd *cobra.Command, path string) error {
+	if path == "" {
+		return nil
+	}
+	err := outfile.Check(cmd, path, outfile.Other)
+	if err == nil {
+		err = disk.CheckSavable(path)
+	}
+	if err != nil {
+		return fmt.Errorf("--html: %w", err)
+	}
+	return nil
 }
 
 // stopped returns an error that reports the interruption if ctx has ended, and otherwise err.

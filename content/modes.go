@@ -12,13 +12,15 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/sourcedirs"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // publishedDirs contains the directories of hooks.Content.PublishDirs, and of Options.Outbox.
 type publishedDirs struct {
-	outbox outboxDirs
+	outbox sourcedirs.Dirs
+	copies sync.Map // a set of the names whose files are private copies, so that their modes mean nothing
 
 	mu      sync.Mutex
 	current *dirList // guarded by mu; nil before the first call of get or set
@@ -28,8 +30,8 @@ type publishedDirs struct {
 type dirList struct {
 	modes    map[string]disk.Access // by name in the outbox
 	empty    []string
-	outbox   *outboxDirs     // has the directories that modes lacks
-	replaced context.Context // ends when there is a newer list
+	outbox   *sourcedirs.Dirs // has the directories that modes lacks
+	replaced context.Context  // ends when there is a newer list
 	replace  context.CancelFunc
 }
 
@@ -77,7 +79,7 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 
 // checkOutboxDir implements hooks.StoreConfig.OnDir. A new list makes the servers send the changed modes.
 func (d *publishedDirs) checkOutboxDir(name string) {
-	if !d.outbox.check(name) {
+	if !d.outbox.Check(name) {
 		return
 	}
 	d.mu.Lock()
@@ -95,7 +97,7 @@ func (l *dirList) withParents(name, modes string) string {
 		if access, isKnown := l.modes[dir]; isKnown {
 			return access, true
 		}
-		return l.outbox.get(dir)
+		return l.outbox.Get(dir)
 	})
 }
 
@@ -140,11 +142,28 @@ func (s *sourceWithDirs) Changes(ctx context.Context, after filemq.Revision) (fi
 
 func (s *sourceWithDirs) addParents(entries []filemq.Entry) {
 	for i := range entries {
-		entries[i].Modes = s.list.withParents(entries[i].Path, entries[i].Modes)
+		entries[i].Modes = s.list.withParents(entries[i].Path, s.dirs.ownModes(&entries[i]))
 	}
 }
 
-// PreservesModes reports whether the FILEMQ client should request modes.
+// noteSource records whether a name is about to be published from a copy in a private directory.
+func (d *publishedDirs) noteSource(name string, isCopy bool) {
+	if isCopy {
+		d.copies.Store(name, true)
+	} else {
+		d.copies.Delete(name)
+	}
+}
+
+// ownModes returns the modes to announce for a file, without those of its directories.
+func (d *publishedDirs) ownModes(e *filemq.Entry) string {
+	if _, isCopy := d.copies.Load(e.Path); isCopy {
+		return ""
+	}
+	return e.Modes
+}
+
+// PreservesModes reports whether the inbox follows changes of modes, and creates empty directories.
 func (b *inbox) PreservesModes() bool { return hooks.Of(&b.rights.c.opt).Preserve }
 
 // SetModes creates an empty directory, or changes the modes of a file that the sender has delivered.

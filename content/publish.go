@@ -27,11 +27,16 @@ func (c *Content) PublishTo(group, path, name string) error {
 	if _, err := c.ownName(group, name); err != nil {
 		return err
 	}
-	return c.publishInPlace(group, path, name)
+	return c.link(group, path, name, false)
 }
 
 // publishInPlace implements hooks.Content.PublishInPlace.
 func (c *Content) publishInPlace(group, path, name string) error {
+	return c.link(group, path, name, true)
+}
+
+// link publishes a file where it is. isCopy means that it is in a private directory, so that its mode means nothing.
+func (c *Content) link(group, path, name string, isCopy bool) error {
 	full, err := storeName(group, name)
 	if err != nil {
 		return err
@@ -40,6 +45,7 @@ func (c *Content) publishInPlace(group, path, name string) error {
 	if err != nil {
 		return err
 	}
+	c.dirs.noteSource(full, isCopy)
 	if err := out.Link(full, path); err != nil {
 		return err
 	}
@@ -116,6 +122,7 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 	if err := write(io.NewOffsetWriter(p, 0)); err != nil {
 		return errors.Join(fmt.Errorf("content: %q: %w", name, err), p.Discard())
 	}
+	c.dirs.noteSource(full, c.opt.Outbox == "")
 	if _, err := p.Commit(c.ctx, is); err != nil {
 		return err
 	}

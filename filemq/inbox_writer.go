@@ -192,7 +192,7 @@ func (k *inboxWriter) performKeep(op *engine.Keep) {
 	}
 }
 
-// modeKeeper is a Store that can apply Entry.Modes. If it preserves them, the entries of its files have them.
+// modeKeeper is a Store that can follow changes of Entry.Modes, and create empty directories.
 type modeKeeper interface {
 	PreservesModes() bool
 	// SetModes creates an empty directory, or applies the modes to a file if it has that content.

@@ -17,7 +17,7 @@ import (
 //	ModTime time.Time // when the content last changed; zero if unknown
 //	SHA1    SHA1      // digest of the content; zero if unknown
 //	SHA256  SHA256    // digest of the content; zero if unknown
-//	Modes   string    // permission bits, which only "zyre track" and "zyre receive --preserve" use
+//	Modes   string    // permission bits, if the source reports them; a dirstore keeps a private file private
 type Entry = engine.Entry
 
 // Digests of a file's content.

@@ -59,7 +59,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if old != nil && !c.wasSeen(stampOf(old)) { // The partial file must not get its owner and mode.
 		return filemq.ErrChanged
 	}
-	dir, err := s.openDirOf(c.ctx, g, name)
+	dir, err := s.openDirOf(c.ctx, g, name, p.modes)
 	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
 		s.caseExact[parent] = true
 	}

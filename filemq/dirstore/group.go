@@ -200,8 +200,9 @@ func (g *group) nearestDir(files directory, name string) *groupDir {
 	return g.dir(name)
 }
 
-// openDirOf creates and opens the directory of a file, unless the group has it open.
-func (s *Store) openDirOf(ctx context.Context, g *group, name string) (dir *groupDir, err error) {
+// openDirOf creates and opens the directory of a file, unless the group has it open. modes are the file's
+// filemq.Entry.Modes.
+func (s *Store) openDirOf(ctx context.Context, g *group, name, modes string) (dir *groupDir, err error) {
 	dir = g.dir(path.Dir(name))
 	if dir.file != nil {
 		if s.hasItsName(dir) {
@@ -212,7 +213,7 @@ func (s *Store) openDirOf(ctx context.Context, g *group, name string) (dir *grou
 	}
 	dir.file = s.files.finder.Open(dir.name+"/.", os.O_RDONLY) // fails unless it is a directory
 	if dir.file == nil {
-		if err := s.makeDirs(ctx, name); err != nil {
+		if err := s.makeDirs(ctx, name, disk.ParseModes(modes)); err != nil {
 			return nil, err
 		}
 		dir.file = s.files.openForRenames(dir.name)

@@ -44,14 +44,8 @@ func (s *Store) loadModes() {
 	}
 }
 
-// parseModes returns the modes of an entry in the order of disk.ParseModes, or nil if the store does
-// not preserve them.
-func (s *Store) parseModes(modes string) []disk.Access {
-	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
-		return nil
-	}
-	return disk.ParseModes(modes)
-}
+// preservesModes reports whether copies get the modes of their sources. Otherwise, those only limit them.
+func (s *Store) preservesModes() bool { return hooks.Of(&s.cfg).Preserve != hooks.NoModes }
 
 // probeAccess returns the owner and group of a new partial file, and the permission bits that the umask,
 // or a default ACL, allows for it. It creates a file to find out, because the umask cannot be read
@@ -88,7 +82,7 @@ func (s *Store) copyOf(announced disk.Access, ownerBits fs.FileMode) (rule disk.
 	return rule, err
 }
 
-// fileRule returns the rule for a received file in dir. Its mode is the announced one, that of the file that it
+// fileRule returns the rule for a received file in dir. Its mode is that in modes, that of the file that it
 // replaces, or that of any new file. The caller must hold names.
 func (s *Store) fileRule(dir disk.Access, old fs.FileInfo, modes []disk.Access) (rule disk.Copy, err error) {
 	if len(modes) > 0 {
@@ -135,12 +129,12 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 		return nil
 	}
 	name := c.entry.Path
-	modes := s.parseModes(c.part.modes)
+	modes := disk.ParseModes(c.part.modes)
 	if len(modes) > 0 {
 		next := dirModes{dir.info, disk.OwnerMode(c.ctx), modes[1:]}
 		if !next.equals(&g.lastModes) {
 			g.lastModes = dirModes{}
-			if err := s.setDirModes(c.ctx, dir.name, next.modes); err != nil {
+			if err := s.followDirModes(c.ctx, dir.name, next.modes); err != nil {
 				return err
 			}
 			g.lastModes = next
@@ -152,7 +146,13 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 	if old != nil && !old.Mode().IsRegular() {
 		old = nil // The mode of a link allows everything.
 	}
-	rule, err := s.fileRule(disk.AccessOf(dir.info), old, modes)
+	var rule disk.Copy
+	var err error
+	if len(modes) > 0 && !s.preservesModes() {
+		rule, err = s.limitedFileRule(disk.AccessOf(dir.info), old, modes[0])
+	} else {
+		rule, err = s.fileRule(disk.AccessOf(dir.info), old, modes)
+	}
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 		return err
 	}
 	has, err = rule.Apply(file, has)
-	if len(modes) > 0 {
+	if len(modes) > 0 && (s.preservesModes() || !isPublic(modes[0])) {
 		s.warnOfChmod(name, err)
 	}
 	hasUsualGroup := has.Group == rule.Dir.Group || rule.Replaced != nil && has.Group == rule.Replaced.Group
@@ -251,7 +251,7 @@ func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry, modes []disk
 
 // setModes implements hooks.Store.SetModes.
 func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
-	modes := s.parseModes(e.Modes)
+	modes := disk.ParseModes(e.Modes)
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}

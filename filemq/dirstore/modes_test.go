@@ -53,7 +53,7 @@ func TestAnUpdateKeepsThePermissions(t *testing.T) {
 		hosttest.Chmod(t, filepath.Join(dir, name), mode)
 		deliverAs(t, s, "ann", name, "666")
 	}
-	deliverAs(t, s, "ann", "new", "600")
+	deliverAs(t, s, "ann", "new", "777")
 	hosttest.WantModes(t, dir, map[string]string{
 		"private": "-rw-------", "setuid": "-rwxr-xr-x", "read-only": "-rw-r--r--", "new": "-rw-r-----",
 	})

@@ -65,8 +65,8 @@ func (s *Store) inheritDirs() error {
 }
 
 // makeDirs creates the missing directories of a name. If the name ends in emptyMark, they count toward
-// maxEmptyDirs. The caller must hold names.
-func (s *Store) makeDirs(ctx context.Context, name string) error {
+// maxEmptyDirs. modes are those of the entry, and may be nil. The caller must hold names.
+func (s *Store) makeDirs(ctx context.Context, name string, modes []disk.Access) error {
 	existing := path.Dir(name)
 	for existing != "." && !s.files.isDirectory(existing) {
 		existing = path.Dir(existing)
@@ -76,10 +76,14 @@ func (s *Store) makeDirs(ctx context.Context, name string) error {
 			continue
 		}
 		dir := name[:i]
+		mode := fs.ModePerm
+		if above := strings.Count(strings.TrimSuffix(name, emptyMark)[i:], "/"); above < len(modes) {
+			mode = s.newDirMode(dir, modes[above])
+		}
 		// The record comes first, or else a kill could leave a directory that seems to be the user's.
 		err := s.recordDir(ctx, dir, strings.HasSuffix(name, emptyMark))
 		if err == nil {
-			err = s.files.root.Mkdir(filepath.FromSlash(dir), 0o777)
+			err = s.files.root.Mkdir(filepath.FromSlash(dir), mode)
 		}
 		if err == nil {
 			s.flushed.forget(dir, 1)
@@ -214,7 +218,7 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 			return err
 		}
 	}
-	err := s.makeDirs(ctx, dir+emptyMark)
+	err := s.makeDirs(ctx, dir+emptyMark, modes)
 	if err == nil {
 		err = s.setDirModes(ctx, dir, modes)
 	}

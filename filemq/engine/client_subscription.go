@@ -34,6 +34,8 @@ type subscription struct {
 	partials []Held   // the incomplete files in message, sorted by name
 	plain    bool     // the server has to send large files itself
 
+	preservesModes bool // Prepared.Modes
+
 	repairAt mono.Time // when to subscribe again
 	backoff  time.Duration
 	failed   mono.Time // time of the last failure
@@ -102,8 +104,10 @@ func (c *Client) subscribeMsg(w *subscription, in *Prepared) wire.Msg {
 	if in.Delta {
 		m.Options.Add(optionDelta, "1")
 	}
-	if in.Modes {
-		m.Options.Add(optionModes, modesWithGroups)
+	m.Options.Add(optionModes, modesWithGroups)
+	w.preservesModes = in.Modes
+	if !in.Modes {
+		m.Options.Add(optionNoChmod, "1")
 	}
 	return m
 }

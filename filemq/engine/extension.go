@@ -21,6 +21,7 @@ const (
 	optionWhole  = "X-WHOLE"
 	optionModes  = "X-MODES"
 
+	optionNoChmod  = "X-NO-CHMOD"
 	optionArchive  = "X-ARCHIVE"
 	optionMore     = "X-MORE"
 	optionChanging = "X-CHANGING"

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
@@ -10,6 +11,9 @@ import (
 // A client that sends X-MODES gets Entry.Modes in the header "modes" of each file. If no content
 // has to be sent, because the client has the file or the entry is an empty directory, it gets a
 // CHEEZBURGER that also has the header "chmod". No other client gets either header.
+//
+// Every inbox needs the modes of a file that it stores, to keep a private one private. Unless it also
+// preserves them, the client adds X-NO-CHMOD, and ignores "chmod" from a server that does not know that option.
 
 // maxModes limits the value of the header "modes", in bytes. A longer one is ignored.
 const maxModes = 1024
@@ -20,7 +24,9 @@ const modesWithGroups = "2"
 // applyModes notes which modes a subscription asks for.
 func (c *client) applyModes(m *wire.Msg) {
 	version, wantsModes := m.Options.Get(optionModes)
+	_, refusesChmods := m.Options.Get(optionNoChmod)
 	c.modes = wantsModes
+	c.chmods = wantsModes && !refusesChmods
 	c.groupIDs = string(version) == modesWithGroups
 }
 
@@ -42,7 +48,7 @@ func (c *client) headersOf(e *Entry) wire.Hash {
 // sendModes sends the modes of an entry without content, and reports whether c needs them.
 func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
 	hasNews := e.Modes != "" || c.archive // A file on Windows has only a time.
-	if !c.modes || !hasNews || s.refuses(c, e) {
+	if !c.chmods || !hasNews || s.refuses(c, e) {
 		return false
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
@@ -59,7 +65,7 @@ func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
 // advanceModes handles a line of the log that changes only modes, and reports whether it has sent them.
 func (s *Server) advanceModes(c *client, sub *sub, l *change, fx *Effects) bool {
 	_, isBelow := Below(l.file.entry.Path, sub.path)
-	isWanted := c.modes && isBelow && !l.superseded()
+	isWanted := c.chmods && isBelow && !l.superseded()
 	if isWanted && s.withholds(c, &Entry{}) {
 		// A receiver that reports gets its directories from the roll-out too, so they need not hold back the
 		// modes of the files that it has.
@@ -75,8 +81,11 @@ func (c *Client) receiveModes(m *wire.Msg, fx *Effects) bool {
 	if _, isModes := m.Headers.Get(headerChmod); !isModes {
 		return false
 	}
+	if !slices.ContainsFunc(c.subs, func(w *subscription) bool { return w.preservesModes }) {
+		return true
+	}
 	w, name := c.inboxFor(m, fx)
-	if w == nil {
+	if w == nil || !w.preservesModes {
 		return true
 	}
 	c.serial++

@@ -34,7 +34,8 @@ type client struct {
 	credit    uint64 // remaining credit, in content bytes
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
 	zstd      bool   // it accepts compressed chunks
-	modes     bool   // it preserves modes
+	modes     bool   // it gets the modes of the files that are sent
+	chmods    bool   // it also gets modes without content
 	groupIDs  bool   // it accepts modes with group IDs
 	archive   bool   // it accepts links and hidden names
 	reports   bool   // it is asked for the result of each file
@@ -144,6 +145,7 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	c.sequence = 0
 	c.zstd = false
 	c.modes = false
+	c.chmods = false
 	c.reports = false
 	c.wantsChanging = false
 	c.changing = ""

@@ -22,6 +22,7 @@ type Content struct {
 	PublishCopy func(ctx context.Context, group, path, name string) error
 	// PublishInPlace is like PublishTo, but does not require permission to publish the name, as chats
 	// accept attachments without one. The file is not copied, and must stay until the Content is closed.
+	// It is a copy in a private directory, so its mode is not announced.
 	PublishInPlace func(group, path, name string) error
 	// Unpublish undoes PublishInPlace. Unlike RetractFrom, it lets receivers keep their copies.
 	Unpublish func(group, name string) error

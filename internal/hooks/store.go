@@ -184,7 +184,7 @@ type Preserve int
 
 // The ways to apply modes.
 const (
-	NoModes      Preserve = iota // ignore them
+	NoModes      Preserve = iota // only keep private files private
 	LimitedModes                 // for peers: apply the umask, the owners of directories and the limit on empty ones
 	ExactModes                   // for a local mirror
 )

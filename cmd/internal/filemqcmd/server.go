@@ -102,8 +102,8 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 		if err != nil {
 			return errors.Join(err, open.close())
 		}
-		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: store})
-		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, hooks.Of(store).Status)
+		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: &mountedDir{publishedDir: store}})
+		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, hooks.Of(store.Store).Status)
 	}
 	if allowed != nil {
 		ctx, stop := context.WithCancel(cmd.Context())

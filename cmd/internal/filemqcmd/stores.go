@@ -46,12 +46,12 @@ func splitPublish(s string) (dir, alias string, err error) {
 // storeSet holds a command's open stores, keyed by directory.
 type storeSet struct {
 	log     *slog.Logger
-	open    map[string]*dirstore.Store
+	open    map[string]*publishedDir
 	inboxes map[string]*clientInbox
 }
 
 // published opens a directory to publish.
-func (f *storeSet) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
+func (f *storeSet) published(dir string, cfg dirstore.Config) (*publishedDir, error) {
 	cfg.Dir = dir
 	hooks.Of(&cfg).OnSkipped = transfer.ReportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
 	for i, link := range cfg.Links {
@@ -80,7 +80,7 @@ func (f *storeSet) inbox(dir string) (*clientInbox, error) {
 	return in, nil
 }
 
-func (f *storeSet) get(cfg dirstore.Config) (*dirstore.Store, error) {
+func (f *storeSet) get(cfg dirstore.Config) (*publishedDir, error) {
 	name, err := filepath.Abs(cfg.Dir)
 	if err != nil {
 		return nil, err
@@ -89,12 +89,12 @@ func (f *storeSet) get(cfg dirstore.Config) (*dirstore.Store, error) {
 		return s, nil
 	}
 	cfg.Logger = f.log
-	s, err := dirstore.Open(cfg)
+	s, err := openPublishedDir(cfg)
 	if err != nil {
 		return nil, err
 	}
 	if f.open == nil {
-		f.open = map[string]*dirstore.Store{}
+		f.open = map[string]*publishedDir{}
 	}
 	f.open[name] = s
 	return s, nil

@@ -1,0 +1,103 @@
+package dirstore
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"path"
+	"runtime"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+// Even a store that does not preserve modes keeps a private source private. A new entry gives group and others no
+// permission that its source lacks. An existing one keeps its mode, except for those who cannot read the source.
+
+// The permission bits of the group and of others.
+const (
+	groupBits fs.FileMode = 0o070
+	otherBits fs.FileMode = 0o007
+	readBits  fs.FileMode = 0o444
+)
+
+// unreadableClasses returns all bits of the group, and all bits of others, if mode does not let them read.
+func unreadableClasses(mode fs.FileMode) (bits fs.FileMode) {
+	for _, class := range [...]fs.FileMode{groupBits, otherBits} {
+		if mode&class&readBits == 0 {
+			bits |= class
+		}
+	}
+	return bits
+}
+
+// isPublic reports whether the group and others can read a source.
+func isPublic(source disk.Access) bool { return unreadableClasses(source.Mode) == 0 }
+
+// groupOfNew returns the group of a new entry in dir.
+func groupOfNew(dir disk.Access) int {
+	isBSD := runtime.GOOS != "linux" && runtime.GOOS != "android" // every directory passes its group on
+	if dir.IsSetgid() || isBSD {
+		return dir.Group
+	}
+	return os.Getegid()
+}
+
+// limitedFileRule is like fileRule, for a store that does not preserve modes. source only withholds permissions.
+func (s *Store) limitedFileRule(dir disk.Access, old fs.FileInfo, source disk.Access) (disk.Copy, error) {
+	rule, err := s.fileRule(dir, old, nil)
+	if rule.Replaced != nil {
+		rule.Source.Mode &^= unreadableClasses(source.ModeFor(rule.Replaced.Group))
+		return rule, err
+	}
+	group := groupOfNew(dir)
+	rule.Source.Mode &= source.ModeFor(group) | ownerDirBits
+	if source.Group == group && source.GroupOnlyBits()&rule.Source.Mode != 0 {
+		rule.Source.Group = group // in case the file cannot get it
+	}
+	return rule, err
+}
+
+// newDirMode returns the mode with which a directory is created, before the umask. It is never more open than its
+// source, because a program that has opened it once can list it forever. The caller must hold names.
+func (s *Store) newDirMode(dir string, source disk.Access) fs.FileMode {
+	group := disk.AnyGroup
+	if source.GroupOnlyBits() != 0 {
+		if parent, err := s.files.lstat(path.Dir(dir)); err == nil {
+			group = groupOfNew(disk.AccessOf(parent))
+		}
+	}
+	return source.ModeFor(group) | ownerDirBits
+}
+
+// followDirModes applies modes to dir and its parents, before a file arrives in it. The caller must hold names.
+func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Access) error {
+	if s.preservesModes() {
+		return s.setDirModes(ctx, dir, modes)
+	}
+	for i := 0; i < len(modes) && dir != "."; i++ {
+		if err := s.limitDir(dir, modes[i]); err != nil {
+			return err
+		}
+		dir = path.Dir(dir)
+	}
+	return nil
+}
+
+// limitDir closes a directory to those who cannot read its source. They may still enter it if the source allows
+// that. The caller must hold names.
+func (s *Store) limitDir(dir string, source disk.Access) error {
+	const listAndEnter = 0o055
+	if source.Mode&listAndEnter == listAndEnter {
+		return nil
+	}
+	info, err := s.files.lstat(dir)
+	if err != nil || info.Mode()&fs.ModeSticky != 0 { // several users share a sticky one
+		return err
+	}
+	limited := disk.AccessOf(info)
+	allowed := source.ModeFor(limited.Group)
+	closed := unreadableClasses(allowed) | unreadableClasses(allowed<<2) // They cannot list it, or cannot enter it.
+	limited.Mode &^= closed &^ allowed
+	s.change(dir, info, disk.Copy{Source: limited})
+	return nil
+}

@@ -54,6 +54,19 @@ func (b *inbox) mayReplace(name string, isMissing bool) bool {
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.
 func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, isCommit bool) error {
+	return b.callGate(ctx, name, hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit})
+}
+
+// checkDeletion returns the gate's objection to the removal of a file that the sender could otherwise take over.
+func (b *inbox) checkDeletion(ctx context.Context, name string) error {
+	if !b.owns(name) || b.mirror != nil { // A mirror deletes only its own copies.
+		return nil
+	}
+	return b.callGate(ctx, name, hooks.Arrival{IsDeletion: true})
+}
+
+// callGate completes an arrival with its name and sender, and passes it to the gate, if there is one.
+func (b *inbox) callGate(ctx context.Context, name string, arrival hooks.Arrival) error {
 	if !b.isGated() {
 		return nil
 	}
@@ -64,9 +77,10 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	if err := c.awaitGate(ctx); err != nil {
 		return err
 	}
-	peer := &b.rights.peer
-	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Groups: peer.Groups, IsCommit: isCommit}
-	arrival.File.SHA256 = digest.String()
+	arrival.Peer = b.rights.peer.ID
+	arrival.PeerName = b.rights.peer.Name
+	arrival.Key = b.rights.key
+	arrival.Groups = b.rights.peer.Groups
 	arrival.File.Group, arrival.File.Name = splitPath(name)
 	policy := c.guard.Policy()
 	if err := c.gate.admit(ctx, &arrival); err != nil {

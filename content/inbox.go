@@ -223,6 +223,11 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err != nil {
 		return err
 	}
+	if err := b.checkDeletion(ctx, name); errors.Is(err, fileguard.ErrForeign) {
+		return errtext.New(err.Error(), err, filemq.ErrDeclined)
+	} else if err != nil {
+		return err
+	}
 	maySupersede := b.maySupersede(name)
 	b.clear(ctx, name)
 	if err := b.rights.check(name); err != nil {

@@ -48,6 +48,9 @@ func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (de
 		defer unlock(false)
 		o, err = b.obstacles(name, isDir)
 	}
+	for i := 0; i < len(o.Files) && err == nil; i++ {
+		err = b.checkDeletion(ctx, o.Files[i])
+	}
 	if err = cmp.Or(err, b.Moved()); err != nil {
 		return 0, err
 	}

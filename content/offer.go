@@ -131,7 +131,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	if err := c.serve(); err != nil {
 		return nil, err
 	}
-	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, is.Modes)), dirs, nil}
+	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, c.dirs.ownModes(&is))), dirs, nil}
 	if c.isArchive() {
 		o.Time = new(is.ModTime.UnixNano())
 	}
@@ -251,6 +251,9 @@ func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, w
 	in.isPrivate = true
 	if err := in.admit(ctx, o.File, want.SHA256, in.senders.Missing(o.File)); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
+	} else if errors.Is(err, fileguard.ErrForeign) {
+		in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error()})
+		return fmt.Errorf("%w: %w", ErrNotTaken, err)
 	} else if err != nil {
 		return err
 	}
@@ -306,6 +309,8 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
 			if err := errors.Join(in.Moved(), in.rights.check(name), in.precheck(ctx, name, want.SHA256)); err != nil {
+				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
+			} else if err := in.admit(ctx, name, want.SHA256, false); errors.Is(err, fileguard.ErrForeign) {
 				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
 			}
 		}

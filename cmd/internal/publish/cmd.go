@@ -40,7 +40,11 @@ copies, unless you add --mirror. Stopping publish does not withdraw a file.
 
 --mirror implies --archive, and also deletes the copies of files that the
 directories no longer have. It deletes only unmodified copies that this sender
-has mirrored. Restarting it replaces newer versions from other senders.
+has mirrored. With --stay, each start is a new publication.
+
+A receiver refuses to replace a file that another sender has delivered, and a
+mirror refuses to delete most of a copy that came from another directory or
+machine. --force overrides both, but gives no right that a secure mesh denies.
 
 The exit code is 1 in each of these cases:
 
@@ -89,7 +93,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
-	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
+	cmd.Flags().BoolVar(&p.Force, "force", false, "replace another sender's files, or the mirror of another directory; "+
+		"with --stay, also replace the receivers' version and retry failed commands even if your files are unchanged")
 	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
 	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
 	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")

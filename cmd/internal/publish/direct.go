@@ -233,6 +233,9 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		if d.mirror.Await(here, rollout.Identify(d.node, &peer)); here.Err() != nil {
 			return peer, ctx.Err() == nil, ctx.Err()
 		}
+		if refusal := d.mirror.stateOf(rollout.Identify(d.node, &peer)).last; refusal.isRefused {
+			return peer, false, d.mirrorRefusal()
+		}
 	}
 	hasDirs := rollout.ConfirmsDirs(&peer)
 	if hasDirs { // first, because the receiver may exit after the last file

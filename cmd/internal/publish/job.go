@@ -32,7 +32,7 @@ type Options struct {
 	HasLabel  bool                // Label is from --label, even if it is empty
 	Groups    []string            // groups to publish to; empty means all peers
 	Stay      bool                // keep publishing changes until the context is done
-	Force     bool                // with Stay, make a new publication even if the content is unchanged
+	Force     bool                // replace the copies of other senders and sources; with Stay, also publish unchanged content anew
 	Role      string              // if not empty, publish only to the members with this role, and expect them all
 	Wait      time.Duration       // how long to wait for the first receiver, and for expected ones
 	Expect    []string            // names and roles of the devices that must confirm the files
@@ -161,7 +161,9 @@ func (p *Job) holdEvents(events <-chan content.Event) (stop func()) {
 
 // newPublisher returns the publisher that numbers the files of c.
 func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
-	how := rollout.Publishing{Stay: p.Stay, Force: p.Force || p.Mirror, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger}
+	how := rollout.Publishing{
+		Stay: p.Stay, Force: p.Force || p.Mirror, TakesOver: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger,
+	}
 	if p.Stay && !p.Mirror { // Each publication of a mirror is a new one, so the ledger need not recognize it.
 		how.Sources = map[string]string{}
 		for _, f := range p.files {

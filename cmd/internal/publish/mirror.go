@@ -40,8 +40,8 @@ func (p *Job) addTree(source, name string) error {
 	if slices.ContainsFunc(p.trees, func(other *mirrorTree) bool { return other.name == name }) {
 		return console.Usagef("two directories would be mirrored as %q: publish one of them separately, with --as", name)
 	}
-	dir := transfer.MirrorSource{Dir: source, Exclude: p.Exclude.ForDeletions(source), Skips: p.Secrets.IsSecret, Mounts: p.sources.mounts}
-	p.trees = append(p.trees, &mirrorTree{dir, name})
+	dir := transfer.MirrorSource{Dir: source, Exclude: p.Exclude.Below(source), Skips: p.Secrets.IsSecret, Mounts: p.sources.mounts}
+	p.trees = append(p.trees, &mirrorTree{dir, name, sourceTag(p.absolute(source))})
 	return transfer.CheckMirrorSource(source)
 }
 
@@ -137,10 +137,14 @@ func (p *Job) coverDeletions(r *rollout.Report) {
 	}
 }
 
-// mirrorFailure returns an error if no receiver has a mirror.
+// mirrorFailure returns an error if no receiver has a mirror, or one that has not declined the files has none.
 func (p *Job) mirrorFailure() error {
-	if p.Mirror && p.mirrored == 0 {
+	switch {
+	case !p.Mirror:
+	case p.mirrored == 0:
 		return errors.New("no receiver has confirmed the deletions: see the warnings for the reason")
+	case p.mirror.hasResult(func(c *comparison) bool { return c.failure != "" && !c.isDeclined }):
+		return errors.New("a receiver has not confirmed the deletions: see the warnings for the reason")
 	}
 	return nil
 }

@@ -32,6 +32,7 @@ var retryBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 30 * time.S
 type mirrorTree struct {
 	transfer.MirrorSource
 	name string // at the receivers
+	tag  string // see sourceTag
 }
 
 // A comparison is the result of comparing one receiver's copies with the source.
@@ -41,6 +42,7 @@ type comparison struct {
 	label      string
 	isAnswered bool // otherwise, the receiver has left
 	isDeclined bool // it does not want the files at all
+	isRefused  bool // it gets no files: see checkSources
 	failure    string
 	deleted    int
 	current    []*reservedFile // those that it has
@@ -81,7 +83,7 @@ func (m *mirrorRun) compare(id engine.Identity) comparison {
 			break
 		}
 	}
-	if c.current == nil && !c.isDeclined {
+	if c.current == nil && !c.isDeclined && !c.isRefused {
 		m.releaseAll(m.ctx)
 	}
 	return c
@@ -99,7 +101,12 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 		_, err := m.client.ConfirmDirs(m.ctx, peer) // It has failed anyway.
 		return err
 	}
-	c.failure = ""
+	refusal, err := m.checkSources(c.peer, groups)
+	c.failure = refusal
+	c.isRefused = refusal != ""
+	if err != nil || c.isRefused {
+		return err
+	}
 	c.warnings = nil
 	c.adopted = nil
 	c.unlisted = nil
@@ -111,7 +118,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 			}
 		}
 	}
-	refusal, err := m.client.ConfirmDirs(m.ctx, peer)
+	refusal, err = m.client.ConfirmDirs(m.ctx, peer)
 	c.failure = cmp.Or(c.failure, refusal)
 	if err != nil || rollout.PartOf(peer) == rollout.Runs { // A command has a result for each file.
 		return err
@@ -124,7 +131,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 }
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
-	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, m.disks())
+	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tag, m.disks())
 	isListed := map[string]bool{}
 	if invitation == mirror.Compares {
 		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})
@@ -137,12 +144,10 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	m.hold(c.peer) // Otherwise, a file that reappears could overtake its deletion.
 	published := m.published(m.ctx, true)
 	prefix := tree.name + "/"
+	digests := m.digestsIn(tree, published)
 	digestOf := func(name string) string {
 		isListed[name] = true
-		if f := m.job.reserve.files[prefix+name]; f != nil {
-			return f.sha256
-		}
-		return published[prefix+name]
+		return digests(name)
 	}
 	plan, err := tree.Plan(digestOf, list.All())
 	if err != nil {

@@ -36,7 +36,7 @@ type reservedFile struct {
 
 // keepInReserve adds a file to the reserve if that is possible.
 func (p *Job) keepInReserve(f publishedFile) bool {
-	if !p.Mirror || p.Stay || p.Reinstall {
+	if !p.Mirror || p.Stay || p.Reinstall || p.Force { // With Force, the offer of an identical file takes it over.
 		return false
 	}
 	digests, isKnown := p.index.Recall(p.absolute(f.path), f.info)

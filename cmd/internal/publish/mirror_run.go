@@ -158,7 +158,7 @@ func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
 		for _, f := range result.adopted {
 			r.adopted[engine.File{Group: f.Group, Name: f.Name}] = f.SHA256
 		}
-		r.isOpen = true
+		r.isOpen = !result.isRefused
 		r.isDue = r.isDue || (wasReceiving && m.job.Stay) // A file that was on its way may be gone from the source.
 		isDue := r.isDue
 		m.news = append(m.news, result)
@@ -219,7 +219,7 @@ func (m *mirrorRun) failureOf(id string) (failure string) {
 }
 
 // Await implements rollout.Mirror.
-func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) []engine.File {
+func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) (current []engine.File, refusal string) {
 	for {
 		m.mu.Lock()
 		if r := m.receivers[peer]; r == nil || (!r.isRunning && !r.last.isAnswered) {
@@ -227,15 +227,30 @@ func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) []engine.Fi
 		}
 		r, changed := *m.receivers[peer], m.changed.Next()
 		m.mu.Unlock()
+		if r.last.isRefused {
+			return nil, r.last.failure
+		}
 		if r.last.isAnswered {
-			return r.last.confirmed
+			return r.last.confirmed, ""
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil
+			return nil, ""
 		}
 	}
+}
+
+// hasResult reports whether the last comparison of any receiver that has answered matches.
+func (m *mirrorRun) hasResult(matches func(*comparison) bool) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, r := range m.receivers {
+		if r.last.isAnswered && matches(&r.last) {
+			return true
+		}
+	}
+	return false
 }
 
 // awaitIdle waits until nothing more is being asked of a peer, or ctx is done.

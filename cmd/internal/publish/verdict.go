@@ -47,6 +47,8 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	case p.reportMirror(out): // A receiver has just subscribed.
 	case p.Batch > 0, p.expectsDevices() && v.IsSettled: // With batches, no other client gets anything.
 		return cmp.Or(p.verdict(out), console.ErrStop)
+	case v.IsSettled && p.mirrorRefusal() != nil: // The refused receiver gets no file, so waiting is pointless.
+		return cmp.Or(p.verdict(out), p.mirrorRefusal())
 	case v.IsFinal:
 		return cmp.Or(p.verdict(out), p.failure(&v), p.mirrorFailure(), console.ErrStop)
 	}

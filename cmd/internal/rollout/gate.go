@@ -20,10 +20,14 @@ import (
 // admits. The Content stores no files until NewReceiver is called.
 func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
-// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
+// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication, and its sender
+// may replace what is there.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	file := engine.File(a.File)
 	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
+	if a.IsDeletion {
+		return r.checkDeletion(ctx, a)
+	}
 	if file.SHA256 == engine.NoContent {
 		return r.admitRemoval(ctx, a, from)
 	}
@@ -31,6 +35,9 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
 	if !isAdmitted {
 		offer, err := r.fetchOffer(ctx, a)
+		if err == nil {
+			err = r.checkSender(file, from, offer)
+		}
 		if err != nil {
 			return err
 		}
@@ -39,10 +46,10 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 			return errtext.New(err.Error(), err, filemq.ErrDeclined)
 		}
 	}
-	if a.IsCommit {
-		return r.persist()
+	if err := r.checkAdmitted(ctx, a, from); err != nil || !a.IsCommit {
+		return err
 	}
-	return nil
+	return r.persist()
 }
 
 // admitRemoval records that a file gives way to the other kind. Before that, it is asked whether an empty

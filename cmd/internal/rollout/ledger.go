@@ -37,6 +37,14 @@ type ledgerFile struct {
 
 func newOrigin() string { return rand.Text()[:originLength] }
 
+// sender returns engine.Claim.Sender, or "" before the first update.
+func (f *ledgerFile) sender() string {
+	if f.inMemory != nil && f.last.Origin == "" {
+		return engine.UnknownSender
+	}
+	return f.last.Sender()
+}
+
 // update applies a change to the ledger and stores it. change may be called twice.
 func (f *ledgerFile) update(ctx context.Context, change func(*engine.Ledger)) {
 	if f.inMemory == nil {

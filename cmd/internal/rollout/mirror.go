@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
@@ -45,17 +46,27 @@ const (
 )
 
 // MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, with Originals for
-// their matches, and otherwise for the Change.
+// their matches, with only IsTrial for a sourceAnswer, and otherwise for the Change.
 type MirrorRequest struct {
 	Group string          `json:"group,omitempty"`
 	Top   string          `json:"top"`
 	Disks json.RawMessage `json:"disks,omitempty"` // a mirror.Disks
 	mirror.Change
 
+	// Source is the mirror.Tag of the directory and its machine. A request for the list makes it the source of the
+	// copy, unless it IsTrial. Releases up to 0.9.0 ignore both.
+	Source  string `json:"source,omitempty"`
+	IsTrial bool   `json:"trial,omitempty"`
+
 	// CanMatch lets the list begin with a part that contains only a mirror.Invitation.
 	CanMatch  bool   `json:"can_match,omitempty"`
 	Originals []byte `json:"originals,omitempty"` // see packOriginals; sent only after an invitation
 	IsLast    bool   `json:"last,omitempty"`      // no more of them follow
+}
+
+// A sourceAnswer says whether a copy comes from another source than that of the request.
+type sourceAnswer struct {
+	IsOther bool `json:"other_source,omitempty"`
 }
 
 // serveMirror answers a MirrorRequest.
@@ -73,11 +84,25 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 		return nil, service.ErrBusy
 	}
 	defer r.apply(func() { r.listings.Add(owner, -1) })
+	top, sender := engine.File{Group: req.Group, Name: req.Top}, call.CallerKey.String()
+	if call.CallerKey.IsZero() {
+		sender = caller.Headers[naming.MirrorHeader]
+	}
 	switch {
+	case len(req.Source) > mirror.TagSize:
+		return nil, service.Fail(codeMalformed, "malformed tag of the source")
 	case req.Disks != nil:
+		if !req.IsTrial {
+			r.apply(func() { r.engine.NoteMirror(top, sender, req.Source) })
+			r.persistOrWarn()
+		}
 		return serveCopies(ctx, call, tree, req)
 	case req.Originals != nil:
-		return serveMatches(ctx, tree, req)
+		return r.serveMatches(ctx, tree, req)
+	case req.IsTrial:
+		var answer sourceAnswer
+		r.apply(func() { answer.IsOther = r.engine.HasOtherMirror(top, sender, req.Source) })
+		return Encode(answer), nil
 	}
 	return Encode(tree.Apply(ctx, req.Change)), ctx.Err()
 }
@@ -92,10 +117,12 @@ func serveCopies(ctx context.Context, call *service.Request, tree hooks.Mirrored
 	if err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
-	tree.SetDisks(disks)
-	invitation, err := tree.Begin(ctx)
-	if err != nil {
-		return nil, mirrorFailure(ctx, err)
+	var invitation mirror.Invitation
+	if !req.IsTrial {
+		tree.SetDisks(disks)
+		if invitation, err = tree.Begin(ctx); err != nil {
+			return nil, mirrorFailure(ctx, err)
+		}
 	}
 	if req.CanMatch && invitation != "" {
 		if err := call.Send(ctx, []byte(invitation)); err != nil {
@@ -148,9 +175,34 @@ func (list Copies) All() iter.Seq[mirror.Copy] {
 	}
 }
 
-// ListCopies asks a peer in MirrorGroup for the copies below top. disks covers all trees of the publisher.
-func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, disks mirror.Disks) (list Copies, invitation mirror.Invitation, err error) {
-	body := Encode(Request{Mirror: &MirrorRequest{Group: top.Group, Top: top.Name, Disks: Encode(disks), CanMatch: true}})
+// ListForeignCopies returns the copies below top if a peer in MirrorGroup knows that they come from another source.
+// It changes nothing there.
+func (o One) ListForeignCopies(ctx context.Context, peer engine.Identity, top engine.File, source string) (Copies, error) {
+	req := &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, IsTrial: true}
+	body, err := o.mesh.Call(ctx, access.ResultsService, Encode(Request{Mirror: req}), OnlyTo(peer)...)
+	if err != nil {
+		return nil, err
+	}
+	var answer sourceAnswer
+	if json.Unmarshal(body, &answer) != nil {
+		return nil, service.Fail(codeMalformed, "malformed response")
+	}
+	if !answer.IsOther {
+		return nil, nil
+	}
+	req.Disks = Encode(mirror.Disks{})
+	list, _, err := o.listCopies(ctx, peer, req)
+	return list, err
+}
+
+// ListCopies asks a peer in MirrorGroup for the copies below top, which then count as those of source. disks covers
+// all trees of the publisher.
+func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, source string, disks mirror.Disks) (Copies, mirror.Invitation, error) {
+	return o.listCopies(ctx, peer, &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, Disks: Encode(disks), CanMatch: true})
+}
+
+func (o One) listCopies(ctx context.Context, peer engine.Identity, req *MirrorRequest) (list Copies, invitation mirror.Invitation, err error) {
+	body := Encode(Request{Mirror: req})
 	size := 0
 	for part, err := range o.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
@@ -200,8 +252,9 @@ func (o One) ChangeCopies(ctx context.Context, peer engine.Identity, top engine.
 type Mirror interface {
 	// Reserved returns the files that are part of the publication, although the servers may not offer them yet.
 	Reserved() []engine.File
-	// Await waits until a peer's copy has been compared, and returns the files that were found up to date.
-	Await(ctx context.Context, peer engine.Identity) []engine.File
+	// Await waits until a peer's copy has been compared, and returns the files that were found up to date. If
+	// refusal is not empty, it says why the peer gets no files.
+	Await(ctx context.Context, peer engine.Identity) (current []engine.File, refusal string)
 }
 
 // Refresh brings the tracker's files up to date. It may be called from any goroutine.
@@ -229,15 +282,21 @@ func (t *Tracker) Refresh() error {
 	return nil
 }
 
-// awaitMirror takes the results of the files that a comparison has found up to date.
+// awaitMirror takes the results of the files that a comparison has found up to date. If it has
+// refused the run, all files have a conflict.
 func (p *poller) awaitMirror(ctx context.Context) {
 	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
 	p.hasDirs = true // The comparison covers them.
-	current := p.tracker.plan.Mirror.Await(ctx, p.poll.Peer)
+	current, refusal := p.tracker.plan.Mirror.Await(ctx, p.poll.Peer)
 	p.apply(ctx, func(e *engine.Tally) {
 		now := time.Now()
 		for _, file := range current {
 			e.Answered(now, p.poll, file, engine.Result{State: engine.OK})
+		}
+		if refusal != "" {
+			for _, file := range e.Unsettled(p.poll) {
+				e.Answered(now, p.poll, file, engine.Result{State: engine.Conflict, Reason: refusal}.Sanitized())
+			}
 		}
 		e.QueryEnded(now, p.poll, nil)
 	})

@@ -52,7 +52,7 @@ func unpackOriginals(packed []byte) (originals []mirror.Original, ok bool) {
 }
 
 // serveMatches responds with one mirror.Match for each original.
-func serveMatches(ctx context.Context, tree hooks.MirroredTree, req *MirrorRequest) ([]byte, error) {
+func (r *Receiver) serveMatches(ctx context.Context, tree hooks.MirroredTree, req *MirrorRequest) ([]byte, error) {
 	originals, ok := unpackOriginals(req.Originals)
 	if !ok {
 		return nil, service.Fail(codeMalformed, "the list of originals is malformed or too long")
@@ -61,6 +61,12 @@ func serveMatches(ctx context.Context, tree hooks.MirroredTree, req *MirrorReque
 	if err != nil {
 		return nil, mirrorFailure(ctx, err)
 	}
+	for i, match := range matches {
+		if match == mirror.Adopted { // It is no longer its previous sender's.
+			r.apply(func() { r.engine.SetOwner(engine.File{Group: req.Group, Name: req.Top + "/" + originals[i].Name}, nil) })
+		}
+	}
+	r.persistOrWarn()
 	return matches, nil
 }
 

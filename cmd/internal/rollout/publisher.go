@@ -69,6 +69,7 @@ type Publisher struct {
 
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
+	claim        engine.Claim                 // guarded by mu; set with the first publication
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
 	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
@@ -165,6 +166,7 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 		next[f] = &publication{LedgerEntry: e, issued: time.Now()}
 	}
 	p.publications = next
+	p.claim = engine.Claim{Sender: p.ledger.sender(), TakesOver: p.TakesOver}
 	p.mu.Unlock()
 	if len(unlabeled) > 0 {
 		p.ledger.log.Warn("a changed file is sent without a label, because --label names its earlier version; restart publish with a new --label",
@@ -200,6 +202,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 				pub.Fresh = false
 			}
 			offers[i] = new(pub.Offer)
+			offers[i].Claim = p.claim
 		}
 	}
 	return offers
@@ -222,12 +225,16 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	var req struct {
 		engine.File
 		StandingRequest
+		senderRequest
 	}
 	if err := json.Unmarshal(call.Body, &req); err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
 	if req.Standing {
 		return p.serveStanding(ctx, call, req.Known)
+	}
+	if req.Sender {
+		return p.serveClaim(ctx)
 	}
 	files := []engine.File{req.File}
 	if !hasRole(p.node, call.CallerKey, p.Role) {

@@ -50,6 +50,8 @@ type Receiver struct {
 	from        []string // content.Options.From
 	versionFile versionFile
 	reports     reports
+	keepsOwners bool // a file must not be replaced or deleted by another origin than its own
+	claims      claims
 
 	// These are nil without a command.
 	command *Command
@@ -76,6 +78,7 @@ type Receiver struct {
 // Receiving contains the optional settings of a Receiver.
 type Receiving struct {
 	From        []string // content.Options.From
+	Overwrite   bool     // content.Options.Overwrite
 	VersionFile string   // its first line is the version that the device is running
 }
 
@@ -97,6 +100,11 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		recorders:   RecorderRule{Guard: hooks.Guard(m.Node())},
 		from:        how.From,
 		versionFile: versionFile{path: how.VersionFile},
+		keepsOwners: keepsOwners(m.Node(), command, &how),
+		claims:      claims{byPeer: map[zyre.ID]*engine.Offer{}},
+	}
+	if r.keepsOwners {
+		r.engine.KeepOwners()
 	}
 	if command != nil {
 		r.command = command

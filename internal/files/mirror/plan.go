@@ -3,6 +3,7 @@ package mirror
 import (
 	"iter"
 	"slices"
+	"strings"
 )
 
 // Kind is what a source has under a name.
@@ -147,4 +148,31 @@ type Result struct {
 	Deleted int    `json:"deleted,omitempty"` // files and links
 	Kept    int    `json:"kept,omitempty"`    // those that turned out to be modified
 	Failure string `json:"failure,omitempty"` // the first one
+}
+
+// Loss returns how many of the files in copies the plan deletes, and how many there are. Hidden ones count only if
+// there are no others, because a directory such as .git can outnumber what the user knows of.
+func (p *Plan) Loss(copies iter.Seq[Copy]) (deleted, all int) {
+	isDeleted := make(map[string]bool, len(p.Delete))
+	for _, name := range p.Delete {
+		isDeleted[name] = true
+	}
+	var visible, hidden struct{ deleted, all int }
+	for c := range copies {
+		if c.State == Directory || c.State == Removed {
+			continue
+		}
+		count := &visible
+		if strings.HasPrefix(c.Name, ".") || strings.Contains(c.Name, "/.") {
+			count = &hidden
+		}
+		count.all++
+		if isDeleted[c.Name] {
+			count.deleted++
+		}
+	}
+	if visible.all == 0 {
+		return hidden.deleted, hidden.all
+	}
+	return visible.deleted, visible.all
 }

@@ -79,6 +79,8 @@ type Ledger struct {
 	Entries []LedgerEntry `json:"entries"` // oldest first
 	// Adopted is the last number of releases up to 0.7.0, which forgot publications, and which remove this field.
 	Adopted uint64 `json:"adopted,omitempty"`
+	// First is the origin that the ledger had before it first replaced it, or empty if it never has.
+	First string `json:"first,omitempty"`
 }
 
 // Issue returns the publication for each request. New publications have Fresh set.

@@ -51,6 +51,8 @@ type Record struct {
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
 	Source
+	// Owner is the sender of the file in the inbox, unless that is the origin of the publication: see owner.
+	Owner string `json:"owner,omitempty"`
 	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
 	Past string `json:"past,omitempty"`
 	Time int64  `json:"time,omitempty"` // when the content was accepted, in Unix seconds; only for display
@@ -60,6 +62,8 @@ type Record struct {
 	Refusal Refusal `json:"refusal,omitzero"`
 	// Runs is only in the record of Queue.BeginRun.
 	Runs string `json:"runs,omitempty"`
+	// Directory is only in the records of Queue.NoteMirror.
+	Directory string `json:"directory,omitempty"`
 }
 
 // Key returns the path, which identifies the records that replace each other.
@@ -173,6 +177,7 @@ func (r Record) replaced(digest string, from Source) Record {
 	r.Earlier = joinLast(r.publications(), maxPast)
 	r.SHA256 = digest
 	r.Since = ""
+	r.Owner = ""
 	r.Refusal = Refusal{}
 	r.Source = from
 	return r

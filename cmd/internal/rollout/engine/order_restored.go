@@ -97,6 +97,7 @@ func (l *Ledger) Retire(nextOrigin string) {
 			e.Account.Successor = Stamp(nextOrigin + ":1")
 		}
 	}
+	l.First = l.Sender()
 	l.Origin = nextOrigin
 }
 

@@ -127,10 +127,11 @@ type Offer struct {
 	Only Issued `json:"only,omitzero"`
 	// Label names the version for people. It has no effect on which offer is accepted.
 	Label string `json:"label,omitempty"`
+	Claim
 }
 
 // IsValid reports whether an offer from a peer is well-formed.
 func (o *Offer) IsValid() bool {
 	_, number := o.Stamp.parse()
-	return number > 0 && o.After.IsValid() && o.Only.isValid()
+	return number > 0 && o.After.IsValid() && o.Only.isValid() && o.Claim.IsValid()
 }

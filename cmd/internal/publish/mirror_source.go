@@ -1,0 +1,79 @@
+package publish
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+)
+
+// Two directories with one name, such as work/docs and home/docs, have the same copy. A receiver therefore remembers
+// the source of each copy. That alone proves nothing, because a source may have been moved or restored elsewhere.
+
+// sourceTag returns the tag of a directory on this machine. Its ID tells apart machines with the same host name.
+func sourceTag(dir string) string {
+	host, _ := os.Hostname()
+	machine, _ := os.ReadFile("/etc/machine-id") // Only Linux has one.
+	return mirror.Tag(strings.Join([]string{host, string(machine), disk.ResolveExisting(dir)}, "\x00"))
+}
+
+// checkSources returns why a receiver must not get this run, or "". It examines all trees before any is changed.
+func (m *mirrorRun) checkSources(peer engine.Identity, groups []string) (refusal string, err error) {
+	if m.job.Force {
+		return "", nil
+	}
+	for _, group := range groups {
+		for _, tree := range m.job.trees {
+			list, err := m.client.ListForeignCopies(m.ctx, peer, engine.File{Group: group, Name: tree.name}, tree.tag)
+			if err != nil {
+				return "", err
+			}
+			if refusal := m.checkLoss(tree, list); refusal != "" {
+				return refusal, nil
+			}
+		}
+	}
+	return "", nil
+}
+
+// checkLoss returns a refusal if a tree would delete most of the copies of another source.
+func (m *mirrorRun) checkLoss(tree *mirrorTree, list rollout.Copies) (refusal string) {
+	if len(list) == 0 {
+		return ""
+	}
+	m.published(m.ctx, false)
+	plan, err := tree.Plan(m.digestsIn(tree, m.published(m.ctx, true)), list.All())
+	if err != nil {
+		return err.Error()
+	}
+	if deleted, all := plan.Loss(list.All()); 2*deleted > all {
+		return fmt.Sprintf("nothing was changed, because its copy of %s comes from another directory or machine, and would lose %d of %s: "+
+			"choose another name with --as, or replace the copy with --force", tree.name, deleted, console.Count(all, "file"))
+	}
+	return ""
+}
+
+// digestsIn returns the mirror.Source.Digest of a tree. published has the digests of the files that are not in reserve.
+func (m *mirrorRun) digestsIn(tree *mirrorTree, published map[string]string) func(name string) string {
+	return func(name string) string {
+		name = tree.name + "/" + name
+		if f := m.job.reserve.files[name]; f != nil {
+			return f.sha256
+		}
+		return published[name]
+	}
+}
+
+// mirrorRefusal returns an error if a receiver gets no files, because its copy comes from another source.
+func (p *Job) mirrorRefusal() error {
+	if !p.Mirror || !p.mirror.hasResult(func(c *comparison) bool { return c.isRefused }) {
+		return nil
+	}
+	return errors.New("a receiver's copy of another directory was left as it is: see the warning, or replace it with --force")
+}

@@ -1,0 +1,158 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxClaims is the number of claims above which those of departed publishers are dropped. They are kept until then,
+// because a large file can arrive after its publisher has left.
+const maxClaims = 1024
+
+// claims contains the last offer of each publisher, which shows who it is.
+type claims struct {
+	mu     sync.Mutex
+	byPeer map[zyre.ID]*engine.Offer // guarded by mu
+}
+
+// A senderRequest asks a publisher for its engine.Claim. Releases up to 0.9.0 answer with their newest offer.
+type senderRequest struct {
+	Sender bool `json:"sender,omitempty"`
+}
+
+// keepsOwners reports whether origins decide who may replace a file. On a secure mesh, keys do, and the other
+// receivers are set up for several senders.
+func keepsOwners(node *zyre.Node, command *Command, how *Receiving) bool {
+	return node.Curve() == nil && command == nil && len(how.From) == 0 && !how.Overwrite
+}
+
+func (r *Receiver) noteClaim(peer zyre.ID, offer *engine.Offer) {
+	r.claims.mu.Lock()
+	defer r.claims.mu.Unlock()
+	if r.claims.byPeer[peer] == nil && len(r.claims.byPeer) >= maxClaims {
+		maps.DeleteFunc(r.claims.byPeer, func(id zyre.ID, _ *engine.Offer) bool {
+			_, isConnected := r.node.Peer(id)
+			return !isConnected
+		})
+	}
+	r.claims.byPeer[peer] = offer
+}
+
+// claimOf returns an offer that shows who sends a file, or nil if the sender does not say.
+func (r *Receiver) claimOf(ctx context.Context, a *hooks.Arrival) (*engine.Offer, error) {
+	r.claims.mu.Lock()
+	offer := r.claims.byPeer[a.Peer]
+	r.claims.mu.Unlock()
+	if offer != nil || !slices.Contains(a.Groups, NumbersGroup) {
+		return offer, nil
+	}
+	body := Encode(struct {
+		engine.File
+		senderRequest
+	}{engine.File{SHA256: engine.NoContent}, senderRequest{true}})
+	body, err := r.mesh.Call(ctx, access.ResultsService, body, OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
+	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeNotFound {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, errtext.New("cannot find out who the sender is: "+err.Error(), err)
+	}
+	if json.Unmarshal(body, &offer) != nil || offer == nil || !offer.Claim.IsValid() || !offer.After.IsValid() {
+		return nil, errtext.New("the publisher sent a malformed publication", filemq.ErrDeclined)
+	}
+	offer = &engine.Offer{Stamp: offer.Stamp, After: offer.After, Claim: offer.Claim}
+	r.noteClaim(a.Peer, offer)
+	return offer, nil
+}
+
+// checkSender returns an error if a file would replace that of another sender. offer may be nil.
+func (r *Receiver) checkSender(file engine.File, from engine.Sender, offer *engine.Offer) (err error) {
+	if !r.keepsOwners || offer == nil {
+		return nil
+	}
+	r.noteClaim(from.ID, offer)
+	r.apply(func() { err = r.engine.CheckSender(file, from, offer) })
+	if err == nil || !r.hasFile(file) {
+		return nil
+	}
+	return otherSenderError(offer, "choose another name with --as, or replace it with")
+}
+
+// checkAdmitted is like checkSender, for a version that needs no offer, because it has been accepted. Once the file
+// is complete, it becomes the sender's.
+func (r *Receiver) checkAdmitted(ctx context.Context, a *hooks.Arrival, from engine.Sender) error {
+	if !r.keepsOwners {
+		return nil
+	}
+	offer, err := r.claimOf(ctx, a)
+	if err == nil {
+		err = r.checkSender(engine.File(a.File), from, offer)
+	}
+	if err == nil && a.IsCommit {
+		r.apply(func() { r.engine.SetOwner(engine.File(a.File), offer) })
+	}
+	return err
+}
+
+// checkDeletion returns an error if a deletion would remove the file of another sender.
+func (r *Receiver) checkDeletion(ctx context.Context, a *hooks.Arrival) error {
+	file := engine.File(a.File)
+	var hasOwner, mayDelete bool
+	r.apply(func() { hasOwner = r.keepsOwners && r.engine.HasOwner(file) })
+	if !hasOwner {
+		return nil
+	}
+	offer, err := r.claimOf(ctx, a)
+	if err != nil {
+		return err
+	}
+	r.apply(func() { mayDelete = r.engine.MayDelete(file, offer) })
+	if mayDelete || !r.hasFile(file) {
+		return nil
+	}
+	return otherSenderError(offer, "to delete it, use")
+}
+
+// hasFile reports whether the inbox may have a file or link at the path of file.
+func (r *Receiver) hasFile(file engine.File) bool {
+	info, err := os.Lstat(filepath.Join(r.inbox.Dir(), r.relativePath(file)))
+	return err == nil && !info.IsDir()
+}
+
+// otherSenderError returns the refusal for the sender of an offer. advice precedes the flag.
+func otherSenderError(offer *engine.Offer, advice string) error {
+	text := engine.ErrOtherSender.Error() + ": " + advice + " zyre publish --force"
+	if offer.Sender == "" {
+		text += ", of a release after 0.9.0"
+	}
+	return errtext.New(text, fileguard.ErrForeign)
+}
+
+// serveClaim answers a senderRequest. The publisher may not have published any file yet.
+func (p *Publisher) serveClaim(ctx context.Context) ([]byte, error) {
+	select {
+	case p.turn <- struct{}{}:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	defer func() { <-p.turn }()
+	if p.ledger.sender() == "" {
+		p.ledger.update(context.WithoutCancel(ctx), func(*engine.Ledger) {})
+	}
+	return Encode(engine.Claim{Sender: p.ledger.sender(), TakesOver: p.TakesOver}), nil
+}

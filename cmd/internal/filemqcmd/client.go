@@ -43,9 +43,10 @@ func newFilemqClient() *cobra.Command {
 		Short: "Mirror directories from a FILEMQ server",
 		Long: `Connect to a FILEMQ server and mirror the files under a path into a local
 directory, including later changes and deletions. Files that are already in the
-directory are not sent again, and interrupted transfers resume. The server's
-files replace yours if they have the same name, but a deletion removes only an
-unmodified copy that this command has received.
+directory are not sent again, and interrupted transfers resume. The server
+replaces and deletes only unmodified copies that this command has received. A
+file that you have created or modified is kept: if the server has another file
+of that name, yours is renamed to NAME.changed-1.
 
 The command runs until interrupted, and reconnects automatically. With --for or
 --idle, it exits with code 1 if a file has failed or is incomplete at the end,

@@ -16,11 +16,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// A clientInbox is a directory of "zyre filemq client". The server's files replace any others, but its
-// deletions remove only unmodified copies.
+// A clientInbox is a directory of "zyre filemq client". The server replaces and deletes only unmodified copies.
+// Any other file is kept if the server deletes its name, and renamed if the server needs that.
 type clientInbox struct {
 	*dirstore.Store
 	rule fileguard.Rule
+	log  *slog.Logger
 }
 
 func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
@@ -43,7 +44,7 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	receipts.Damage().Report(log, transfer.LostReceipts)
-	in := &clientInbox{store, fileguard.Rule{Receipts: receipts}}
+	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, AwaitFlushed: hooks.Of(store).AwaitFlushed}, log}
 	if err := in.inherit(inherited, lastRun); err != nil {
 		return nil, errors.Join(err, in.Close())
 	}
@@ -81,18 +82,27 @@ func (in *clientInbox) Create(ctx context.Context, want filemq.Entry) (filemq.Pa
 	if err != nil {
 		return nil, err
 	}
-	return clientPartial{p, in.rule.Receipts}, nil
+	return clientPartial{p, in}, nil
 }
 
 // A clientPartial is a file that gets a receipt.
 type clientPartial struct {
 	filemq.Partial
-	receipts *fileguard.Receipts
+	to *clientInbox
 }
 
 // Commit implements filemq.Partial.
 func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	return p.receipts.Commit(ctx, p.Partial, is, "", func(filemq.SHA256, bool) (filemq.SHA256, error) {
-		return p.receipts.Get(is.Path).Digest(), nil
+	rule := p.to.rule
+	got, err := rule.Commit(ctx, p.Partial, is, "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+		if isFree {
+			return filemq.SHA256{}, nil
+		}
+		return rule.MakeRoom(ctx, is.Path, next, p.to.log)
 	})
+	if errors.Is(err, fileguard.ErrIdentical) {
+		hooks.Of(p.to.Store).DropPart(is.Path)
+		return is, nil
+	}
+	return got, err
 }

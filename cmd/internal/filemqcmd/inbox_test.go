@@ -3,6 +3,7 @@ package filemqcmd
 import (
 	"errors"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -46,4 +47,32 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 		check.Equal(t, name+" is declined", errors.Is(err, filemq.ErrDeclined), stays)
 		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)
 	}
+}
+
+func TestAFilemqClientKeepsTheFilesOfItsUser(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	deliver := func(text string, names ...string) {
+		in := check.Must(openClientInbox(dir, slog.New(slog.DiscardHandler)))
+		defer in.Close()
+		for _, name := range names {
+			e := filemq.Entry{Path: name, Size: int64(len(text)), ModTime: time.Unix(1e9, 0)}
+			p := check.Must(in.Create(t.Context(), e))
+			check.Must(p.WriteAt([]byte(text), 0))
+			check.Must(p.Commit(t.Context(), e))
+		}
+	}
+	hosttest.WriteFiles(t, dir, "mine", "mine.changed-1")
+	hosttest.WriteFile(t, filepath.Join(dir, "same"), "v1")
+	deliver("v1", "copy", "edited", "mine", "same")
+	hosttest.WriteFile(t, filepath.Join(dir, "edited"), "edit")
+	deliver("v2", "copy", "edited", "mine", "same")
+	want := map[string]string{
+		"copy": "v2", "edited": "v2", "edited.changed-1": "edit", "same": "v2", "same.changed-1": "v1",
+		"mine": "v2", "mine.changed-1": "mine.changed-1", "mine.changed-2": "mine",
+	}
+	for name, text := range want {
+		check.Equal(t, name, string(check.Must(os.ReadFile(filepath.Join(dir, name)))), text)
+	}
+	check.Equal(t, "the number of files", len(check.Must(filepath.Glob(filepath.Join(dir, "[^.]*")))), len(want))
 }

@@ -3,15 +3,12 @@ package track
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
@@ -267,39 +263,11 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 	return trackedPartial{p, c}, nil
 }
 
-// setAside renames a file of the user to the first unused name NAME.changed-N.
-func (c *trackedCopy) setAside(name string) error {
-	root := c.receipts.Root()
-	for n := 1; ; n++ {
-		suffix := fmt.Sprintf(".changed-%d", n)
-		excess := max(0, len(path.Base(name))+len(suffix)-engine.MaxSegment)
-		aside := strings.ToValidUTF8(name[:len(name)-excess], "") + suffix
-		_, err := c.receipts.Lstat(aside)
-		if err == nil {
-			continue
-		}
-		if errors.Is(err, fs.ErrNotExist) {
-			err = c.receipts.Put(fileguard.Receipt{Name: aside}) // A copy may have had that name.
-		}
-		if err == nil {
-			err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(aside))
-		}
-		if err != nil {
-			return fmt.Errorf("%w, and renaming it to keep the changes failed: %w", fileguard.ErrChanged, err)
-		}
-		c.log.Warn("renamed a locally modified or created file to make room for the new version", "file", name, "to", aside)
-		return nil
-	}
-}
-
 // A trackedPartial is a file that is being received into a trackedCopy.
 type trackedPartial struct {
 	filemq.Partial
 	to *trackedCopy
 }
-
-// errIdentical cancels a commit, because a file of the user has the same content.
-var errIdentical = errors.New("an identical file exists")
 
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
@@ -308,9 +276,13 @@ func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Ent
 		if isFree {
 			return filemq.SHA256{}, nil
 		}
-		return c.admit(ctx, is.Path, next)
+		present, err := c.rule().MakeRoom(ctx, is.Path, next, c.log)
+		if c.adopts && errors.Is(err, fileguard.ErrIdentical) {
+			return present, nil
+		}
+		return present, err
 	})
-	if errors.Is(err, errIdentical) {
+	if errors.Is(err, fileguard.ErrIdentical) {
 		hooks.Of(c.Store).DropPart(is.Path)
 		got = is
 		err = nil
@@ -322,24 +294,4 @@ func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Ent
 		c.pruner.isDue.Store(true)
 	}
 	return got, err
-}
-
-// admit prepares the replacement of a file, and returns its digest unless it has been set aside.
-func (c *trackedCopy) admit(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
-	present, err := c.rule().Check(ctx, name, next, c.receipts.ReadDigest)
-	isUsers := errors.Is(err, fileguard.ErrForeign) || errors.Is(err, fileguard.ErrChanged)
-	if !isUsers {
-		return present, err
-	}
-	if c.receipts.IsDir(name) { // it has appeared since Create, and is probably a copy
-		return present, fmt.Errorf("%q has become a directory: %w", name, fs.ErrExist)
-	}
-	// A file that cannot be read is set aside too.
-	switch isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); {
-	case isThere && c.adopts:
-		return next, nil
-	case isThere:
-		return next, errIdentical
-	}
-	return filemq.SHA256{}, c.setAside(name)
 }

@@ -163,6 +163,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 	case isNew && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
 		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files has been reached", filemq.ErrFull, l.s.cfg.Files))
+	case l.withhold(name, at, r):
 	case l.isIncomplete(at):
 		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, now)}, now)
 	default:

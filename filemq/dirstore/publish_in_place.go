@@ -34,8 +34,13 @@ func (s *Store) Link(name, path string) error {
 		if err != nil {
 			return fmt.Errorf("dirstore: %q cannot be published as %q: %w", path, name, err)
 		}
-		hashed = s.hashSmall(name, file, fileState{link: abs, stamp: st})
-		_ = file.Close() // opened read-only
+		defer file.Close() // opened read-only
+		at := fileState{link: abs, stamp: st}
+		if err := s.admit(name, at); err == nil {
+			hashed = s.hashSmall(name, file, at)
+		} else if !errors.Is(err, errFileChanged) { // Otherwise, the scanner asks about the next version.
+			return fmt.Errorf("dirstore: %w", err)
+		}
 	}
 	if err := s.checkOpen(); err != nil {
 		return err

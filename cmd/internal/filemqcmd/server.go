@@ -42,8 +42,8 @@ file is published once it has been unchanged for the time given by --quiet.
 Unless --read-only is set, the server records checksums and deletions in a
 .filemq subdirectory. The command runs until interrupted.
 
-Unlike "zyre publish", this command does not leave out keys, passphrases or
-roster directories, so keep those outside the published directories.`,
+Hidden files, symbolic links and zyre's own secrets, such as keys and roster
+directories, are left out. Other secrets, such as a TLS key, are sent.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
@@ -92,7 +92,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	case f.quiet < 0:
 		return console.Usagef("--quiet %v: must not be negative", f.quiet)
 	}
-	open := storeSet{log: log}
+	open := storeSet{log: log, secrets: cli.Secrets(cmd.Flags())}
 	for _, p := range f.publish {
 		dir, alias, err := splitPublish(p)
 		if err != nil {

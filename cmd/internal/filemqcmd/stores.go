@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -47,12 +48,27 @@ func splitPublish(s string) (dir, alias string, err error) {
 type storeSet struct {
 	log     *slog.Logger
 	open    map[string]*publishedDir
+	secrets secrets.Set
 	inboxes map[string]*clientInbox
 }
 
 // published opens a directory to publish.
 func (f *storeSet) published(dir string, cfg dirstore.Config) (*publishedDir, error) {
+	if f.secrets.IsSecret(dir) {
+		return nil, fmt.Errorf("--publish %s: %w", dir, secrets.ErrWithheld)
+	}
+	top, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
 	cfg.Dir = dir
+	tree := secrets.NewTree(f.secrets, top)
+	hooks.Of(&cfg).Admit = func(_, path string, _ fs.FileInfo) error {
+		if tree.Withholds(path) {
+			return secrets.ErrWithheld
+		}
+		return nil
+	}
 	hooks.Of(&cfg).OnSkipped = transfer.ReportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
 	for i, link := range cfg.Links {
 		cfg.Links[i] = console.ExpandHome(link)

@@ -11,7 +11,7 @@ import (
 // This file lists everything secret that the program stores or is given. Add any new secret here.
 
 // Kinds describes the secrets to users.
-const Kinds = "roster directories, keys, passphrases, letter boxes and chat state"
+const Kinds = "roster directories, keys, passphrases, tokens, letter boxes and chat state"
 
 // A source is a flag, and the variable that may replace it, whose value locates a secret.
 type source struct {
@@ -51,6 +51,7 @@ var (
 	chatNames   = []string{chatIdentity, "history.jsonl", "web-token", "window.json"}
 	// passphraseNames include temporary files and damaged copies.
 	passphraseNames = []string{ChatPassphrase + "*", ChatPassphrases + "*"}
+	tokenNames      = []string{"*-page.token"} // of the log's page
 	// customaryNames are those that the manual and the NATS tools suggest for files that users name.
 	customaryNames = []string{"*.secret", "*.creds", "*.nk"}
 )
@@ -92,7 +93,7 @@ func Find(at Locations) Set {
 // Names returns patterns for the names of secret files, for a browser, which cannot see where a file comes
 // from. A * stands for any text. The zero Set returns only names that reveal nothing about this machine.
 func (s Set) Names() []string {
-	names := slices.Concat(configNames, keyNames, rosterNames, chatNames, customaryNames, s.givenNames)
+	names := slices.Concat(configNames, keyNames, rosterNames, chatNames, tokenNames, customaryNames, s.givenNames)
 	slices.Sort(names)
 	return slices.Compact(names)
 }

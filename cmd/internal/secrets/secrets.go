@@ -46,10 +46,20 @@ func (s Set) Contains(info fs.FileInfo) bool {
 	return slices.ContainsFunc(s.inUse, func(used fs.FileInfo) bool { return os.SameFile(used, info) })
 }
 
-// IsSecret reports whether path, after following links, is in the set or satisfies IsStored.
+// IsSecret reports whether path, after following links, is in the set, or satisfies IsStored or IsBackup.
 func (s Set) IsSecret(path string) bool {
 	info, err := os.Lstat(path)
 	return err == nil && s.In(filepath.Dir(path))(path, info)
+}
+
+// isOriginal is like IsSecret, but ignores backups.
+func (s Set) isOriginal(path string) bool {
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
+	info, err := os.Lstat(target)
+	return err == nil && (s.Contains(info) || IsStored(target, info))
 }
 
 // IsBackup reports whether path is named like a backup of a key or of a secret next to it, such as NAME~ or
@@ -69,7 +79,7 @@ func (s Set) IsBackup(path string) bool {
 			continue
 		}
 		isKey := matchesAny(keyNames, original) || matchesAny(rosterNames, original)
-		if isKey || s.IsSecret(dir+original) || s.IsSecret(dir+name[:end]) {
+		if isKey || s.isOriginal(dir+original) || s.isOriginal(dir+name[:end]) {
 			return true
 		}
 	}
@@ -83,9 +93,9 @@ func (s Set) In(dir string) (isSecret func(path string, info fs.FileInfo) bool) 
 	return func(path string, info fs.FileInfo) bool {
 		if info.Mode()&fs.ModeSymlink != 0 {
 			target, err := filepath.EvalSymlinks(path)
-			return err == nil && s.IsSecret(target)
+			return s.IsBackup(path) || (err == nil && s.IsSecret(target))
 		}
-		if isState || s.Contains(info) {
+		if isState || s.Contains(info) || s.IsBackup(path) {
 			return true
 		}
 		wasSent := s.WasSent != nil && s.WasSent(path, info)

@@ -25,7 +25,8 @@ const (
 
 // IsStored reports whether path, which info describes, is a secret that the program has stored for any
 // mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
-// state, passphrases or any part of them, a letter box, or a signing key or secret certificate under its usual name.
+// state, passphrases or any part of them, a letter box, or a signing key, a secret certificate or the token of a
+// log's page under its usual name.
 func IsStored(path string, info fs.FileInfo) bool {
 	return isInChatState(filepath.Dir(path)) || isStoredItself(path, info)
 }
@@ -41,8 +42,11 @@ func isStoredItself(path string, info fs.FileInfo) bool {
 	if info.IsDir() {
 		return isRoster(rosterfile.Dir(path)) || isChatState(path)
 	}
-	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info) || isChatPassphrase(path)
+	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info) ||
+		isChatPassphrase(path) || isPageToken(path)
 }
+
+func isPageToken(path string) bool { return matchesAny(tokenNames, filepath.Base(path)) }
 
 func isChatPassphrase(path string) bool { return matchesAny(passphraseNames, filepath.Base(path)) }
 

@@ -75,7 +75,7 @@ func (l *lister) visit(ctx context.Context, name string, s scope) error {
 	if err != nil || slices.ContainsFunc(l.skip, func(other fs.FileInfo) bool { return os.SameFile(other, info) }) {
 		return err
 	}
-	isSecret := secrets.IsStored(file, info)
+	isSecret := secrets.IsStored(file, info) || l.Secrets.IsBackup(file)
 	if isSecret && l.Include.Names(name) {
 		s.isRequested = true
 	}

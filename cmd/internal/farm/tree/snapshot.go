@@ -30,6 +30,7 @@ type Snapshot struct {
 	Withheld []string // secrets that were left out, in the same form
 
 	manifest Manifest
+	root     *os.Root     // Dir, while it is being read; a file that has become a link cannot lead out of it
 	content  *ScratchFile // all file contents, concatenated in manifest order
 	size     int64        // length of content, in bytes
 }
@@ -89,6 +90,11 @@ func (s *Snapshot) ID() string {
 }
 
 func (s *Snapshot) fill(ctx context.Context, entries []entry) (err error) {
+	s.root, err = os.OpenRoot(s.Dir)
+	if err != nil {
+		return err
+	}
+	defer s.root.Close() // it was only read
 	buf := make([]byte, copyBuffer)
 	for _, e := range entries {
 		if e.isFile() {
@@ -125,7 +131,7 @@ func (s *Snapshot) addFile(ctx context.Context, e *entry, buf []byte) error {
 
 // readFile appends a file to the content, overwriting any earlier attempt, and fills in its entry.
 func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed bool, _ error) {
-	f, err := os.Open(filepath.Join(s.Dir, e.path))
+	f, err := s.root.Open(filepath.FromSlash(e.path))
 	if err != nil {
 		return false, err
 	}

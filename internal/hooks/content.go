@@ -94,6 +94,8 @@ type ContentOptions struct {
 	Archive bool
 	// KeepsLink is StoreConfig.KeepsLink for the published files. name does not include the group.
 	KeepsLink func(name, target string) bool
+	// Admit is StoreConfig.Admit for the published files. name does not include the group.
+	Admit func(name, path string, info fs.FileInfo) error
 	// IsNotifySafe declares that Options.Notify neither panics nor calls Close. Guarding against that
 	// takes a goroutine and a stack trace for each event.
 	IsNotifySafe bool

@@ -32,7 +32,7 @@ func TestAWholeTreeArrives(t *testing.T) {
 		s.link("dangling", "none")
 		s.link("followed", "../outside")
 		s.link("state", ".senders")
-		publish += " --archive --exclude build"
+		publish += " --archive --follow-links --exclude build"
 		nas := s.start("nas", "receive DIR --archive")
 		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster", "lead outside")
 		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f sub/up->../.git x.ln=f")

@@ -32,7 +32,8 @@ resume a transfer or retry a failed command, run publish again.
 Inside a directory, publish skips and lists hidden files, backup files and links
 to directories. --archive sends those too, including .git and .env, so it needs
 a secure mesh. It does not read .gitignore, so use --exclude. Only zyre's own
-secrets are always left out. Others, such as a TLS key, are sent.
+secrets are always left out. Others, such as a TLS key, are sent. A link that
+leads outside the directory is skipped, unless you pass --follow-links.
 
 With --stay, publish keeps running, serves later receivers, and sends your
 changes and deletions. It sends no new files, so renaming a file deletes its
@@ -50,10 +51,13 @@ The exit code is 1 in each of these cases:
 
   - No receiver connected within --wait.
   - One of the files reached no receiver.
+  - A receiver failed, or left without a file. One that declines does not count,
+    nor does one that --expect, --role or --to has not selected.
   - A file was skipped because it is unreadable or has an unsupported name.
-  - With --archive, a link could be sent neither as a link nor as a file.
-  - With --mirror, a directory given as an argument is empty, or no receiver
-    confirmed the deletions.
+  - A receiver lacks a link that was skipped because it leads outside or, with
+    --archive, because it could be sent neither as a link nor as a file.
+  - With --mirror, a directory given as an argument is empty, or a receiver
+    did not confirm the deletions.
   - The roster's rules do not allow this member to publish one of the files.
   - An argument is one of zyre's secrets, or disappears (except with --stay).
   - A selected device has not confirmed the files when publish ends.
@@ -86,6 +90,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
 	cmd.Flags().BoolVar(&p.Mirror, "mirror", false, "also delete the copies of files that the directories no longer have; implies --archive")
+	cmd.Flags().BoolVar(&p.FollowLinks, "follow-links", false, "send the files to which links lead outside the directory")
 	cmd.Flags().Var(&p.Exclude, "exclude", transfer.ExcludeUsage)
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")

@@ -8,31 +8,27 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // A treeEntry locates a file or directory in a published directory.
 type treeEntry struct {
-	at      string              // its local path
-	name    string              // its name at the receivers
-	rel     string              // its slash-separated name below the argument
-	exclude transfer.Exclusions // the patterns for that argument
+	at   string // its local path
+	name string // its name at the receivers
+	rel  string // its slash-separated name below the argument
+	from *argument
 }
 
 func (e treeEntry) child(base string) treeEntry {
-	return treeEntry{filepath.Join(e.at, base), path.Join(e.name, base), path.Join(e.rel, base), e.exclude}
+	return treeEntry{filepath.Join(e.at, base), path.Join(e.name, base), path.Join(e.rel, base), e.from}
 }
 
 // addDir adds the files in a directory and its subdirectories.
 func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) error {
 	if p.Stay && !p.Mirror {
 		p.added.add(dir.at, entries, func(entry fs.DirEntry) bool {
-			_, isSkipped := p.skipsName(dir.child(entry.Name()), entry)
+			_, isSkipped := dir.from.skips(dir.child(entry.Name()).rel, entry.IsDir())
 			return !isSkipped
 		})
 	}
@@ -47,19 +43,6 @@ func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) err
 	return nil
 }
 
-// skipsName reports whether an entry is left out because of its name.
-func (p *Job) skipsName(e treeEntry, entry fs.DirEntry) (why reason, isSkipped bool) {
-	switch {
-	case e.exclude.Match(e.rel, entry.IsDir()):
-		return excluded, true
-	case p.Archive:
-		return ownState, treeentry.IsState(entry.Name())
-	case strings.HasPrefix(entry.Name(), "."):
-		return hiddenName, true
-	}
-	return backupName, textfile.IsLeftover(entry.Name())
-}
-
 // addEntry adds one entry of a directory, or records why it is omitted.
 func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.FileInfo) bool) error {
 	at := e.at
@@ -71,14 +54,14 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 	if entry.Name() == ".gitignore" && !p.Archive {
 		p.ignoreFile = cmp.Or(p.ignoreFile, at)
 	}
-	switch why, isSkipped := p.skipsName(e, entry); {
+	switch why, isSkipped := e.from.skips(e.rel, entry.IsDir()); {
 	case isSkipped:
 		p.left.add(why, shown, nil)
 	case err != nil:
 		p.left.addError(shown, err)
-	case isSecret(at, info), p.Secrets.IsBackup(at):
+	case isSecret(at, info):
 		p.left.add(secretInDir, shown, nil)
-	case entry.IsDir():
+	case info.IsDir():
 		entries, err := os.ReadDir(at)
 		if err != nil {
 			p.left.addError(shown, err)
@@ -86,8 +69,10 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 			p.left.add(emptyDir, shown, nil)
 		}
 		return p.addDir(e, info, entries)
+	case info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0: // the latter is a junction on Windows
+		p.addLink(e, info)
 	default:
-		p.addFile(at, e.name, info)
+		p.addFile(e, info)
 	}
 	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
 		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
@@ -95,36 +80,41 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 	return nil
 }
 
-// addFile adds an entry of a directory if it is a regular file, a link to one, or a link that is kept.
-func (p *Job) addFile(at, name string, info fs.FileInfo) {
-	var err error
-	if info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 { // the latter is a junction on Windows
-		target, _ := os.Readlink(at) // An empty one is not kept.
-		if target = filepath.ToSlash(target); p.links.keeps(name, target) {
-			p.files = append(p.files, publishedFile{path: at, name: name, size: int64(len(target)), target: target, info: info, inDir: true})
-			return
-		}
-		info, err = os.Stat(at)
-		if isFile := err == nil && info.Mode().IsRegular(); p.Archive && !isFile {
-			p.left.add(unsentLink, at, nil)
-			return
-		}
-		if p.Archive && p.leadsToSecret(at) {
-			p.left.add(secretInDir, at, nil)
-			return
-		}
-		p.links.followed = append(p.links.followed, console.Escape(at))
+// addLink adds a symbolic link as a link, or as the file to which it leads, or records why it is omitted.
+func (p *Job) addLink(e treeEntry, link fs.FileInfo) {
+	target, _ := os.Readlink(e.at) // An empty one is not kept.
+	target = filepath.ToSlash(target)
+	if p.links.keeps(e.name, target) {
+		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: int64(len(target)), target: target, info: link, from: e.from, inDir: true})
+		return
+	}
+	info, err := os.Stat(e.at)
+	isFile := err == nil && info.Mode().IsRegular()
+	if err == nil {
+		err = e.from.check(e.at, info)
 	}
 	switch {
-	case errors.Is(err, fs.ErrPermission):
-		p.left.addError(at, err)
+	case p.Archive && !isFile:
+		p.left.addLink(unsentLink, e.at, skippedLink{e.name, target})
+	case errors.Is(err, errOutside):
+		p.left.addLink(outsideLink, e.at, skippedLink{e.name, target})
+	case info == nil && !errors.Is(err, fs.ErrPermission):
+		p.left.add(brokenLink, e.at, nil)
+	case info != nil && info.IsDir():
+		p.left.add(dirLink, e.at, nil)
 	case err != nil:
-		p.left.add(brokenLink, at, nil)
-	case info.IsDir():
-		p.left.add(dirLink, at, nil)
-	case !info.Mode().IsRegular():
-		p.left.add(specialFile, at, nil)
+		p.left.addError(e.at, err)
 	default:
-		p.files = append(p.files, publishedFile{path: at, name: name, size: info.Size(), info: info, inDir: true})
+		p.links.followed = append(p.links.followed, console.Escape(e.at))
+		p.addFile(e, info)
 	}
+}
+
+// addFile adds an entry of a directory if it is a regular file.
+func (p *Job) addFile(e treeEntry, info fs.FileInfo) {
+	if !info.Mode().IsRegular() {
+		p.left.add(specialFile, e.at, nil)
+		return
+	}
+	p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: info.Size(), info: info, from: e.from, inDir: true})
 }

@@ -174,7 +174,7 @@ func (p *Job) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 // interrupted returns an error unless all receivers had the files when the job was canceled.
 func (p *Job) interrupted(st content.Stats, out *transfer.Printer) error {
 	out.Clear()
-	isMirrored := !p.reportMirror(out) && p.mirrorFailure() == nil
+	isMirrored := !p.reportMirror(out)
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
 	if isDone := err == nil && isMirrored && p.isComplete(); p.Stay || isDone {

@@ -33,6 +33,7 @@ type publishedFile struct {
 	size   int64       // when the command started
 	target string      // set for a symbolic link that is to be sent as a link
 	info   fs.FileInfo // set if inDir is
+	from   *argument
 	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
 	// skipped if it cannot be published.
 	inDir bool
@@ -53,20 +54,27 @@ func (p *Job) collectFiles(args []string) error {
 	if err := p.chooseLabel(args[0], name); err != nil {
 		return err
 	}
-	for _, arg := range args {
+	within := &boundary{Options: new(p.Options), arguments: map[string]*argument{}}
+	var named []*argument
+	for _, arg := range args { // All come first, because a link may lead from one to another.
 		if p.excludesArgument(console.ExpandHome(arg), len(args)) {
 			p.left.add(excluded, arg, nil)
 			continue
 		}
-		if _, err := os.Lstat(console.ExpandHome(arg)); errors.Is(err, fs.ErrNotExist) && arg != "" {
+		source := console.ExpandHome(arg)
+		info, err := os.Stat(source)
+		if errors.Is(err, fs.ErrNotExist) && arg != "" {
 			return errtext.New(console.Escape(arg)+": there is no such file or directory; to publish a file under another name, use --as NAME", err)
 		}
-		if err := p.add(console.ExpandHome(arg), name); err != nil {
+		named = append(named, within.add(source, err == nil && info.IsDir()))
+	}
+	for _, arg := range named {
+		if err := p.add(arg, name); err != nil {
 			return err
 		}
 	}
-	if len(p.files) == 0 && len(p.left[secretArgument]) == 0 {
-		return errors.New("there are no files to publish")
+	if len(p.files) == 0 && len(p.left.paths[secretArgument]) == 0 {
+		return errors.Join(errors.New("there are no files to publish"), p.left.failure())
 	}
 	if len(p.files) == 0 {
 		return secrets.ErrWithheld
@@ -98,7 +106,8 @@ func (p *Job) excludesArgument(source string, count int) bool {
 }
 
 // add adds a file, or the files in a directory, under name or its own name.
-func (p *Job) add(source, name string) error {
+func (p *Job) add(arg *argument, name string) error {
+	source := arg.path
 	if p.Secrets.IsSecret(source) { // A shell wildcard may have matched it unintentionally.
 		p.left.add(secretArgument, source, nil)
 		return nil
@@ -121,7 +130,7 @@ func (p *Job) add(source, name string) error {
 	}
 	if source == "" || err != nil || !info.IsDir() {
 		size, err := transfer.Publishable(source)
-		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
+		p.files = append(p.files, publishedFile{path: source, name: name, size: size, from: arg})
 		return err
 	}
 	name = path.Clean(name)
@@ -136,9 +145,9 @@ func (p *Job) add(source, name string) error {
 	if p.Archive {
 		p.links.trees = append(p.links.trees, name)
 	}
-	err = p.addDir(treeEntry{at: source, name: name, exclude: p.Exclude.Below(source)}, info, entries)
+	err = p.addDir(treeEntry{at: source, name: name, from: arg}, info, entries)
 	if err == nil && len(p.files) == before && !p.Archive {
-		err = fmt.Errorf("%s has no files to publish", source)
+		err = errors.Join(fmt.Errorf("%s has no files to publish", source), p.left.failure())
 	}
 	return err
 }
@@ -162,7 +171,7 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 			kept = append(kept, f)
 			p.size += f.size
 		case isFileError && f.target != "" && !p.links.keeps(f.name, f.target): // The roster denies its target.
-			p.left.add(unsentLink, f.path, nil)
+			p.left.addLink(unsentLink, f.path, skippedLink{f.name, f.target})
 		case f.inDir && isFileError:
 			if dir := p.sources.missing(p.absolute(f.path)); dir != "" {
 				return removed(dir)
@@ -183,6 +192,7 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 
 // publishFile publishes a file to all groups.
 func (p *Job) publishFile(c *content.Content, f publishedFile) error {
+	p.admitted.files.Store(f.name, f)
 	for _, group := range p.Groups {
 		if err := c.PublishTo(group, p.absolute(f.path), f.name); err != nil {
 			return err

@@ -35,7 +35,7 @@ func TestPublishAcceptsALinkedDirectory(t *testing.T) {
 	if len(p.files) != 2 || p.files[0].name != "latest/a" || p.files[1].name != "latest/file" {
 		t.Errorf("files: %+v", p.files)
 	}
-	if len(p.left[dirLink]) != 1 || len(p.left[brokenLink]) != 1 || p.left.failure() != nil {
+	if len(p.left.paths[dirLink]) != 1 || len(p.left.paths[brokenLink]) != 1 || p.left.failure() != nil {
 		t.Errorf("left out: %+v", p.left)
 	}
 }

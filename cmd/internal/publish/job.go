@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,23 +28,24 @@ import (
 
 // Options configures a Job.
 type Options struct {
-	As        string              // name of the file or directory at the receivers; empty keeps the name
-	Label     string              // names the version for people
-	HasLabel  bool                // Label is from --label, even if it is empty
-	Groups    []string            // groups to publish to; empty means all peers
-	Stay      bool                // keep publishing changes until the context is done
-	Force     bool                // replace the copies of other senders and sources; with Stay, also publish unchanged content anew
-	Role      string              // if not empty, publish only to the members with this role, and expect them all
-	Wait      time.Duration       // how long to wait for the first receiver, and for expected ones
-	Expect    []string            // names and roles of the devices that must confirm the files
-	To        string              // name or ID of the receiver of RunTo
-	ToTimeout time.Duration       // how long RunTo waits for that receiver; may be forever
-	Archive   bool                // also send hidden files, backups and links
-	Mirror    bool                // also delete the copies that the source lacks; needs Archive
-	Exclude   transfer.Exclusions // applies inside each directory
-	Secrets   secrets.Set         // never published, like all stored secrets
-	Stderr    io.Writer           // receives warnings and the list of omitted files
-	Logger    *slog.Logger        // may be nil
+	As          string              // name of the file or directory at the receivers; empty keeps the name
+	Label       string              // names the version for people
+	HasLabel    bool                // Label is from --label, even if it is empty
+	Groups      []string            // groups to publish to; empty means all peers
+	Stay        bool                // keep publishing changes until the context is done
+	Force       bool                // replace the copies of other senders and sources; with Stay, also publish unchanged content anew
+	Role        string              // if not empty, publish only to the members with this role, and expect them all
+	Wait        time.Duration       // how long to wait for the first receiver, and for expected ones
+	Expect      []string            // names and roles of the devices that must confirm the files
+	To          string              // name or ID of the receiver of RunTo
+	ToTimeout   time.Duration       // how long RunTo waits for that receiver; may be forever
+	Archive     bool                // also send hidden files, backups and links
+	Mirror      bool                // also delete the copies that the source lacks; needs Archive
+	FollowLinks bool                // send the files to which links lead outside the directories
+	Exclude     transfer.Exclusions // applies inside each directory
+	Secrets     secrets.Set         // never published, like all stored secrets
+	Stderr      io.Writer           // receives warnings and the list of omitted files
+	Logger      *slog.Logger        // may be nil
 
 	Batch       int  // how many expected devices are updated at a time; 0 means no limit
 	MaxFailures int  // with Batch, how many may fail before the roll-out stops
@@ -59,11 +61,13 @@ type Job struct {
 	left       omissions
 	added      newNames
 	links      keptLinks
+	admitted   admissions
 	modes      dirModes
 	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
+	node       *zyre.Node       // set by Run
 	awaited    awaited
 	content    *content.Content // set by publish
 	results    verdict.Wait     // for the receivers to store the files
@@ -99,6 +103,7 @@ func (p *Job) Omitted() error { return p.left.failure() }
 // runs until ctx is done. It consumes the events of the node.
 func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	node := m.Node()
+	p.node = node
 	plan := rollout.Plan{
 		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
 		Reinstall: p.Reinstall,
@@ -133,6 +138,9 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		defer p.tracker.Stop()
 		defer p.startMirror(m, publisher)()
 		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
+		if err == nil && !p.Stay && len(p.left.links) > 0 {
+			p.excuseLinks(ctx, rollout.NewOne(m, publisher), p.decisiveReceivers(node))
+		}
 		if !p.Stay {
 			err = p.reportUnreached(node, err)
 		}
@@ -232,7 +240,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 				if !state.hasSeveral { // After an outage, the receiver's progress can exceed what was sent.
 					st.SharedBytes = 0
 				}
-				return p.ended(out, events, &st)
+				return cmp.Or(p.ended(out, events, &st), state.shortfall)
 			}
 			isUpdating, _ := p.tracker.Batch()
 			isIdle := p.Stay && !isUpdating && isUnchanged
@@ -302,14 +310,16 @@ func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st 
 
 // publicationState is the state that run keeps between scans.
 type publicationState struct {
-	wait       *lookup.Wait  // for the receivers to connect
-	connecting bool          // wait is not over
-	last       content.Stats // at the last scan
-	peers      int           // likewise
-	warned     bool          // see warnWhileStaying
-	settled    bool          // the node has compared its roster with those of its peers
-	receiver   zyre.ID       // the peer that was last sent a file
-	hasSeveral bool          // files were sent to more than one peer
+	wait        *lookup.Wait          // for the receivers to connect
+	connecting  bool                  // wait is not over
+	last        content.Stats         // at the last scan
+	peers       int                   // likewise
+	warned      bool                  // see warnWhileStaying
+	settled     bool                  // the node has compared its roster with those of its peers
+	receiver    zyre.ID               // the peer that was last sent a file
+	shortfall   error                 // the result of a run whose files have reached only some receivers
+	absentSince map[zyre.ID]time.Time // see awaitsNewcomer
+	hasSeveral  bool                  // files were sent to more than one peer
 }
 
 func (p *Job) audience() string {

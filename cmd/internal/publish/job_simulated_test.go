@@ -33,7 +33,18 @@ func TestPublishNamesAFullReceiverAndTheCause(t *testing.T) {
 		s.start("full", "receive DIR --max-file 10")
 		s.start("b", "publish SRC").wantExit(t, 1, "no peer could receive run/f", "no room")
 		s.start("nas", "receive DIR")
-		s.start("c", "publish SRC").wantExit(t, 0, "sent once", "warning: full ", "could not store run/f", "no room")
+		s.start("c", "publish SRC").wantExit(t, 1, "sent once", "warning: full ", "could not store run/f", "no room", "1 receiver did not get everything")
+		s.start("d", "publish SRC --expect nas").wantExit(t, 0, "confirmed by 1 device")
+	})
+}
+
+func TestAReceiverThatDeclinesIsNoFailure(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		s.start("nas", "receive DIR --archive")
+		s.start("choosy", "receive DIR --from other")
+		s.start("p", "publish SRC").wantExit(t, 0, "sent once")
+		s.start("m", "publish SRC --mirror").wantExit(t, 0)
 	})
 }
 

@@ -41,18 +41,12 @@ func (k *keptLinks) keeps(name, target string) bool {
 // warnOfDifferences says in which ways the copies of --archive will differ from their source.
 func (p *Job) warnOfDifferences() {
 	if len(p.links.followed) > 0 {
-		fmt.Fprintf(p.Stderr, "zyre: sending files in place of the links that lead outside: %s\n", transfer.ShortList(p.links.followed))
+		fmt.Fprintf(p.Stderr, "zyre: sending files in place of the links that are absolute or lead outside: %s\n", transfer.ShortList(p.links.followed))
 	}
 	isInRepository := func(f publishedFile) bool { return strings.Contains(f.name, "/.git/") }
 	if p.Stay && !p.Mirror && slices.ContainsFunc(p.files, isInRepository) {
 		lookup.Warn(p.Stderr, "--stay sends no new files, so a git commit would break the receivers' repositories until you restart publish; --mirror sends them")
 	}
-}
-
-// leadsToSecret reports whether a link leads to a file that is withheld because of its name.
-func (p *Job) leadsToSecret(link string) bool {
-	target, err := filepath.EvalSymlinks(link)
-	return err == nil && (treeentry.IsState(filepath.ToSlash(target)) || p.Secrets.IsBackup(target))
 }
 
 // needsArchive reports whether only receive --archive accepts a file.

@@ -151,12 +151,12 @@ func (m *resultsModel) checkPlain(p *sceneHost, code int) {
 			check.Equal(m.t, "the cause is named for "+r.name, strings.Contains(failure[2], "no room"), !r.isOld)
 		}
 	}
-	allHaveArrived := true
+	check.Equal(m.t, "success", code == 0, copies == len(m.receivers)*len(m.files))
+	isEachReached := true
 	for name, text := range m.files {
-		allHaveArrived = allHaveArrived && slices.ContainsFunc(m.receivers, func(r *modelReceiver) bool { return r.read(name) == text })
+		isEachReached = isEachReached && slices.ContainsFunc(m.receivers, func(r *modelReceiver) bool { return r.read(name) == text })
 	}
-	check.Equal(m.t, "success", code == 0, allHaveArrived)
-	if code == 0 && isExact {
+	if isEachReached && isExact {
 		p.wantText(m.t, fmt.Sprintf("sent %d times, nobody had", copies), true)
 	}
 	if m.t.Failed() {

@@ -19,7 +19,7 @@ import (
 type reason int
 
 // The reasons before specialFile do not apply with --archive. Those from badName on make the command fail,
-// after it has sent the rest.
+// after it has sent the rest; for links, see skippedLink.
 const (
 	hiddenName reason = iota
 	backupName
@@ -28,11 +28,13 @@ const (
 	specialFile
 	emptyDir
 	excluded
+	leftOutTarget
 	ownState
 	vanished
 	secretInDir
 	badName
 	secretArgument
+	outsideLink
 	unsentLink
 	unreadable
 	denied
@@ -48,6 +50,8 @@ var reasonTexts = [reasonCount]string{
 	emptyDir:       "empty directory: only receive --preserve creates it",
 	excluded:       "matches --exclude",
 	ownState:       "state of an inbox or a mirror",
+	leftOutTarget:  "link to a file that is left out",
+	outsideLink:    "link that leads outside the directory",
 	unsentLink:     "link that leads outside the published files, and not to a regular file",
 	vanished:       "removed while it was being published",
 	secretInDir:    secrets.Kinds + " are secret",
@@ -67,14 +71,35 @@ type omission struct {
 }
 
 // omissions lists, by reason, the entries of the published directories that are not published.
-type omissions [reasonCount][]omission
+type omissions struct {
+	paths [reasonCount][]omission
+	links []skippedLink // those of outsideLink and unsentLink that a receiver may lack
+}
 
 func (l *omissions) add(why reason, path string, err error) {
-	l[why] = append(l[why], omission{path, err})
+	l.paths[why] = append(l.paths[why], omission{path, err})
+}
+
+// addLink adds a link that the user expects to be sent.
+func (l *omissions) addLink(why reason, path string, link skippedLink) {
+	l.add(why, path, nil)
+	l.links = append(l.links, link)
 }
 
 // addError adds a path that has failed with err.
 func (l *omissions) addError(path string, err error) {
+	if errors.Is(err, errOutside) { // It has become a link since it was listed, and no receiver has a link without a name.
+		l.addLink(outsideLink, path, skippedLink{})
+		return
+	}
+	if errors.Is(err, errLeftOut) {
+		l.add(leftOutTarget, path, nil)
+		return
+	}
+	if errors.Is(err, errSecret) {
+		l.add(secretInDir, path, nil)
+		return
+	}
 	if errors.Is(err, engine.ErrName) {
 		l.add(badName, path, err)
 		return
@@ -94,7 +119,7 @@ func (l *omissions) addError(path string, err error) {
 }
 
 func (l *omissions) count() (sum int) {
-	for _, all := range l {
+	for _, all := range l.paths {
 		sum += len(all)
 	}
 	return sum
@@ -103,21 +128,21 @@ func (l *omissions) count() (sum int) {
 // since returns the omissions that old lacks, other than those that are routine in a tree that is in use.
 func (l *omissions) since(old *omissions) *omissions {
 	var news omissions
-	for why, all := range l {
+	for why, all := range l.paths {
 		isOld := map[string]bool{}
-		for _, o := range old[why] {
+		for _, o := range old.paths[why] {
 			isOld[o.path] = true
 		}
-		news[why] = slices.DeleteFunc(slices.Clone(all), func(o omission) bool { return isOld[o.path] })
+		news.paths[why] = slices.DeleteFunc(slices.Clone(all), func(o omission) bool { return isOld[o.path] })
 	}
-	news[excluded] = nil
-	news[vanished] = nil
+	news.paths[excluded] = nil
+	news.paths[vanished] = nil
 	return &news
 }
 
 // report prints the number and the first paths for each reason. log may be nil.
 func (l *omissions) report(w io.Writer, log *slog.Logger) {
-	for why, all := range l {
+	for why, all := range l.paths {
 		if len(all) == 0 {
 			continue
 		}
@@ -134,7 +159,7 @@ func (l *omissions) report(w io.Writer, log *slog.Logger) {
 			log.Info("left out", "file", all[i].String(), "reason", reasonTexts[why])
 		}
 	}
-	if slices.ContainsFunc(l[:specialFile], func(all []omission) bool { return len(all) > 0 }) {
+	if slices.ContainsFunc(l.paths[:specialFile], func(all []omission) bool { return len(all) > 0 }) {
 		_, _ = fmt.Fprintln(w, "To send hidden files, backups and links, pass --archive to both publish and receive.")
 	}
 }
@@ -149,13 +174,14 @@ func (o omission) String() string {
 // failure returns an error if something was omitted that the user expects to be sent.
 func (l *omissions) failure() error {
 	var err error
-	if n := len(l[badName]) + len(l[unreadable]); n > 0 {
+	if n := len(l.paths[badName]) + len(l.paths[unreadable]); n > 0 {
 		err = fmt.Errorf("not everything was sent (%d skipped): rename the files with unsupported names, and fix the permissions of unreadable files", n)
 	}
-	if n := len(l[unsentLink]); n > 0 {
-		err = errors.Join(err, fmt.Errorf("could not send %s: use relative targets inside the directory, or leave such links out with --exclude", console.Count(n, "link")))
+	if n := len(l.links); n > 0 {
+		err = errors.Join(err, fmt.Errorf("could not send %s: use relative targets inside the directory, leave such links out with --exclude, "+
+			"or pass --follow-links to send the files to which they lead", console.Count(n, "link")))
 	}
-	if len(l[secretArgument]) > 0 {
+	if len(l.paths[secretArgument]) > 0 {
 		err = errors.Join(err, secrets.ErrWithheld)
 	}
 	return errors.Join(err, l.refusal())
@@ -163,8 +189,8 @@ func (l *omissions) failure() error {
 
 // refusal returns an error if the roster's rules denied any files.
 func (l *omissions) refusal() error {
-	if len(l[denied]) == 0 {
+	if len(l.paths[denied]) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d of the files could not be published: %w", len(l[denied]), l[denied][0].err)
+	return fmt.Errorf("%d of the files could not be published: %w", len(l.paths[denied]), l.paths[denied][0].err)
 }

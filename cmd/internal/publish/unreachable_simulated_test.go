@@ -40,7 +40,7 @@ func TestPublishNamesAReceiverThatDoesNotConnect(t *testing.T) {
 
 		bob := s.start("bob", "receive DIR")
 		second := s.start("second", "publish SRC")
-		second.wantExit(t, cli.ExitOK, "zyre: warning: "+want)
+		second.wantExit(t, cli.ExitFailure, "zyre: warning: "+want)
 		for line := range strings.Lines(second.output.String()) {
 			if strings.HasPrefix(line, "zyre:") && strings.Contains(line, "bob") {
 				t.Errorf("a receiver that has connected is blamed: %s", line)

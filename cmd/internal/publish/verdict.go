@@ -30,7 +30,7 @@ func (p *Job) summarize() (v verdict.Verdict) {
 	return v
 }
 
-// checkAll returns nil to keep waiting, console.ErrStop if the run has succeeded, and otherwise its error.
+// checkAll returns nil to keep waiting, console.ErrStop if the run is over and deserves a summary, and otherwise its error.
 func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
 	isComparing := p.reportMirror(out) // first, because a comparison may publish files
 	isPublished, err := p.checkSources(out)
@@ -40,6 +40,7 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	isWaiting, err := p.follow(out, st, time.Now())
 	p.reportStop(out)
 	isWaiting = isWaiting || isComparing
+	awaitsNewcomer := p.awaitsNewcomer(s)
 	if isEarly := isWaiting || s.connecting || !isPublished; err != nil || isEarly || p.Stay {
 		return err
 	}
@@ -49,10 +50,21 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 		return cmp.Or(p.verdict(out), console.ErrStop)
 	case v.IsSettled && p.mirrorRefusal() != nil: // The refused receiver gets no file, so waiting is pointless.
 		return cmp.Or(p.verdict(out), p.mirrorRefusal())
-	case v.IsFinal:
-		return cmp.Or(p.verdict(out), p.failure(&v), p.mirrorFailure(), console.ErrStop)
+	case v.IsFinal && !awaitsNewcomer:
+		s.shortfall = cmp.Or(p.shortfall(&v), p.mirrorFailure())
+		return cmp.Or(p.verdict(out), p.failure(&v), console.ErrStop)
 	}
 	return nil
+}
+
+// shortfall returns an error if a receiver lacks files that it has not declined, as Content.Flush does.
+func (p *Job) shortfall(v *verdict.Verdict) error {
+	n := len(v.Shortfalls) + v.Forgotten + len(p.absentReceivers(p.node))
+	if n == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s did not get everything: see the warnings for the reason; to require only certain receivers, "+
+		"select them with --expect, --role or --to", console.Count(n, "receiver"))
 }
 
 // failure returns an error if a file has reached no receiver in any of the groups.
@@ -105,9 +117,12 @@ func (p *Job) warnOfShortfalls() {
 	}
 }
 
-// isComplete reports whether every file has reached a receiver, and no transfer is in progress.
+// isComplete reports whether every file has reached a receiver, and none that matters lacks any.
 func (p *Job) isComplete() bool {
 	v := p.summarize()
 	isReceiving := slices.ContainsFunc(v.Shortfalls, func(s verdict.Shortfall) bool { return s.Cause == verdict.Stalled })
-	return len(p.unpublished()) == 0 && len(v.Unreached) == 0 && !isReceiving
+	if len(p.unpublished()) > 0 || len(v.Unreached) > 0 || isReceiving {
+		return false
+	}
+	return p.expectsDevices() || (p.shortfall(&v) == nil && p.mirrorFailure() == nil)
 }

@@ -1,6 +1,9 @@
 package publish
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -55,4 +58,21 @@ func (p *Job) absentReceivers(node *zyre.Node) (absent []hooks.Pending) {
 		}
 	}
 	return absent
+}
+
+// newcomerTime is how long a receiver that has just appeared may take to subscribe.
+const newcomerTime = 3 * time.Second
+
+// awaitsNewcomer reports whether an absent receiver has not had that time yet. It would make the command fail.
+func (p *Job) awaitsNewcomer(s *publicationState) (isAwaited bool) {
+	if p.Stay || p.expectsDevices() {
+		return false
+	}
+	since := map[zyre.ID]time.Time{}
+	for _, r := range p.absentReceivers(p.node) {
+		since[r.ID] = cmp.Or(s.absentSince[r.ID], time.Now())
+		isAwaited = isAwaited || time.Since(since[r.ID]) < newcomerTime
+	}
+	s.absentSince = since
+	return isAwaited
 }

@@ -19,6 +19,7 @@ import (
 // publication has said that it is. A standing offer also sees files while they are overwritten.
 func (p *Job) contentOptions(node *zyre.Node) content.Options {
 	opt := content.Options{Quiet: -1, Logger: p.Logger}
+	hooks.Of(&opt).Admit = p.admitted.admit
 	if p.Archive {
 		p.links.guard = hooks.Guard(node)
 		hooks.Of(&opt).Archive = true

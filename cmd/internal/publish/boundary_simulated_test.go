@@ -1,0 +1,174 @@
+//go:build unix
+
+package publish
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func TestWhereALinkMayLead(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for _, name := range []string{"key", "keys/key", "named", "other/f", "site/f", "site/.env", "site/.git/config", "site/f~", "site/build/f", "site/window.secret"} {
+		hosttest.WriteFile(t, filepath.Join(dir, name), name)
+	}
+	hosttest.Symlink(t, "../keys", filepath.Join(dir, "site/.door"))
+	hosttest.Symlink(t, "site/f", filepath.Join(dir, "back"))
+	hosttest.Symlink(t, "site", filepath.Join(dir, "current"))
+	const sent, kept = reasonCount, reasonCount + 1
+	for target, want := range map[string][4]reason{ // plain, --follow-links, --archive, and both
+		"f":                     {sent, sent, kept, kept},
+		dir + "/site/f":         {sent, sent, sent, sent},
+		"../back":               {sent, sent, sent, sent},
+		"../other/f":            {sent, sent, sent, sent},
+		"../named":              {sent, sent, sent, sent},
+		"../key":                {outsideLink, sent, outsideLink, sent},
+		".door/key":             {outsideLink, sent, kept, kept},
+		".door/../key":          {outsideLink, sent, outsideLink, sent},
+		"../keys":               {outsideLink, dirLink, unsentLink, unsentLink},
+		"../nothing":            {brokenLink, brokenLink, unsentLink, unsentLink},
+		".env":                  {leftOutTarget, leftOutTarget, kept, kept},
+		"f~":                    {leftOutTarget, leftOutTarget, kept, kept},
+		"../site/.git/config":   {leftOutTarget, leftOutTarget, sent, sent},
+		"../site/build/f":       {leftOutTarget, leftOutTarget, leftOutTarget, leftOutTarget},
+		"../keys/key":           {outsideLink, sent, outsideLink, sent},
+		"../site/window.secret": {secretInDir, secretInDir, secretInDir, secretInDir},
+	} {
+		hosttest.Symlink(t, target, filepath.Join(dir, "site/link"))
+		for i, want := range want {
+			p := Job{Options: Options{FollowLinks: i%2 == 1, Archive: i >= 2, Stderr: new(strings.Builder)}}
+			check.NoError(t, p.Exclude.Set("build"))
+			check.NoError(t, p.collectFiles([]string{dir + "/current", dir + "/other", dir + "/named"}))
+			var got []reason
+			for why, all := range p.left.paths {
+				for _, o := range all {
+					if filepath.Base(o.path) == "link" {
+						got = append(got, reason(why))
+					}
+				}
+			}
+			for _, f := range p.files {
+				if f.name == "current/link" {
+					got = append(got, map[bool]reason{true: sent, false: kept}[f.target == ""])
+				}
+			}
+			if len(got) != 1 || got[0] != want {
+				t.Errorf("link to %s in mode %d: got %v, want %v", target, i, got, want)
+			}
+		}
+	}
+}
+
+func TestALinkThatLeadsOutsideFailsUnlessTheReceiverHasIt(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		s.write("f", "x")
+		s.write("../key", "private")
+		s.link("link", "../key")
+		nas := s.start("nas", "receive DIR --archive")
+		s.start("plain", publish).wantExit(t, 1, "1 left out (link that leads outside", "run/link\n", "--follow-links")
+		nas.wantTree(t, "f=x")
+		s.start("excluding", publish+" --exclude link").wantExit(t, 0)
+
+		copied := filepath.Join(*nas.dir.Load(), "run/link")
+		hosttest.Symlink(t, "../other", copied)
+		s.start("differing", publish+" --mirror").wantExit(t, 1, "could not send 1 link")
+		hosttest.Symlink(t, "../key", copied)
+		s.start("equal", publish).wantExit(t, 0, "run/link\n")
+		s.start("mirroring", publish+" --mirror").wantExit(t, 0)
+		nas.wantTree(t, "f=x link->../key")
+
+		check.NoError(t, os.Remove(copied))
+		s.start("following", publish+" --follow-links").wantExit(t, 0)
+		nas.wantTree(t, "f=x link=private")
+	})
+}
+
+func TestEveryReceiverMustHaveASkippedLink(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		s.link("link", "/")
+		nas, plain := s.start("nas", "receive DIR --archive"), s.start("plain", "receive DIR")
+		s.start("first", "publish SRC").wantExit(t, 1)
+		hosttest.Symlink(t, "/", filepath.Join(*nas.dir.Load(), "run/link"))
+		s.start("second", "publish SRC").wantExit(t, 1, "could not send 1 link")
+		s.start("selecting", "publish SRC --expect nas").wantExit(t, 0)
+		hosttest.Symlink(t, "/", filepath.Join(*plain.dir.Load(), "run/link"))
+		s.start("third", "publish SRC").wantExit(t, 0)
+	})
+}
+
+// leadOutside turns a file, a link and a directory of the source into links that lead outside, and adds another.
+func (s *publishScene) leadOutside() {
+	s.write("../private/f", "private")
+	s.remove("sub")
+	s.link("sub", "../private")
+	for _, name := range []string{"file", "link", "new"} {
+		s.link(name, "../private/f")
+	}
+}
+
+func (s *publishScene) writeTree() {
+	for _, name := range []string{"f", "file", "sub/f"} {
+		s.write(name, "x")
+	}
+	s.link("link", "f")
+}
+
+func TestALinkThatAppearsDuringARunIsNotFollowed(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		s.writeTree()
+		p := s.start("p", publish)
+		time.Sleep(1500 * time.Millisecond) // between two checks of the files
+		s.leadOutside()
+		time.Sleep(2 * time.Second)
+		nas := s.start("nas", "receive DIR")
+		p.wantExit(t, 1, "3 left out (link that leads outside")
+		nas.wantTree(t, "f=x")
+	})
+}
+
+func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
+	for flags, want := range map[string]string{"": "link=x", "--archive": "link->f", "--mirror": "link->f"} {
+		t.Run(flags, func(t *testing.T) {
+			playPublish(t, 1, func(t *testing.T, s *publishScene) {
+				s.writeTree()
+				nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --stay "+flags)
+				time.Sleep(5 * time.Second)
+				s.leadOutside()
+				s.write("f", "y")
+				time.Sleep(5 * time.Second)
+				late := s.start("late", "receive DIR --archive")
+				time.Sleep(5 * time.Second)
+				nas.wantTree(t, "f=y file=x "+want+" sub/f=x")
+				late.wantTree(t, "f=y")
+				p.wantText(t, "leads outside", true)
+
+				s.remove("file")
+				s.write("file", "z")
+				time.Sleep(5 * time.Second)
+				check.Equal(t, "a file that is back", nas.read("file")+late.read("file"), "zz")
+			})
+		})
+	}
+}
+
+func TestAStandingOfferFollowsAnArgumentThatIsALink(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("../v1/f", "1")
+		s.write("../v2/f", "22")
+		s.link(".", "v1")
+		nas := s.start("nas", "receive DIR")
+		s.start("dir", "publish SRC --stay")
+		time.Sleep(5 * time.Second)
+		s.link(".", "v2")
+		time.Sleep(5 * time.Second)
+		nas.wantTree(t, "f=22")
+	})
+}

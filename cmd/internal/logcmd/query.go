@@ -30,7 +30,8 @@ func newLogQuery() *cobra.Command {
 		Long: `Search a log that "zyre log collect" has stored, and print the records that
 match all filters, oldest first. If more than --limit records match, only the
 newest are printed; use --first for the oldest. If you repeat a filter, a record
-can match any of its values.`,
+can match any of its values. JSON and CSV that go to a file or a pipe include
+all matching records, unless you pass --limit or --first.`,
 		Example: `  zyre log query --db mesh.db --since 1h --level warning
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
@@ -43,6 +44,11 @@ can match any of its values.`,
 				return console.Usagef("--limit %d: must be at least 1", limit)
 			case form.json && form.csv:
 				return console.Usagef("--json and --csv cannot be used together")
+			}
+			isForProgram := (form.json || form.csv) && !console.IsAnyTerminal(cmd.OutOrStdout())
+			if isForProgram && !first && !cmd.Flags().Changed("limit") { // A program would not read the note below.
+				limit = math.MaxInt
+				first = true
 			}
 			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
 				var err error

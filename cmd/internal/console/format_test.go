@@ -31,7 +31,7 @@ func TestFormattedValues(t *testing.T) {
 		{Cell(""), "-"}, {Cell("a"), "a"}, {StateWord(zyre.Evasive), "evasive"}, {GroupList([]string{"a", "b\x1b"}), `a, b\x1b`},
 		{FitEnd("abcdef", 6), "abcdef"}, {FitEnd("abcdef", 5), "…cdef"},
 		{string(usertext.Truncate([]byte("aé"), 3)), "aé"}, {string(usertext.Truncate([]byte("a😀"), 4)), "a"},
-		{Quoted(make([]byte, 400))[1600:], `0"`}, {Quoted(make([]byte, 401))[1600:], `0"… (401 bytes)`},
+		{abbreviated(make([]byte, 400))[1600:], `0"`}, {abbreviated(make([]byte, 401))[1600:], `0"… (401 bytes)`},
 		{strings.Join(Wrap("aa bb cc  toolong d", 5), "|"), "aa bb|cc|toolong|d"}, {strings.Join(Wrap("aa bb", 4), "|"), "aa|bb"},
 		{PathLabel("direct", zyre.ID{}, "x"), "direct"}, {PathLabel("relay", relay, ""), "relay:ABCDEF"}, {PathLabel("relay", relay, "g\x1b"), `relay:g\x1b`},
 		{Identity{Key: "k"}.Remark(), ""}, {Identity{Member: "m"}.Remark(), " (member m)"},

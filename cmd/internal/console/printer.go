@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -135,11 +134,10 @@ func (p *Printer) Event(ev *zyre.Event) {
 // Quoted returns a message in quotes. A long one is abbreviated only on a terminal: elsewhere, the output may be its
 // only copy.
 func (p *Printer) Quoted(frame []byte) string {
-	const most = 400
-	if len(frame) <= most || !p.W.terminal {
-		return strconv.Quote(string(frame))
+	if p.W.terminal {
+		return abbreviated(frame)
 	}
-	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(usertext.Truncate(frame, most))), len(frame))
+	return strconv.Quote(string(frame))
 }
 
 // Clock returns the time of day for the start of a line.

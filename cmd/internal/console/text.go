@@ -31,8 +31,8 @@ func NameWithID(name string, id zyre.ID) string {
 	return Escape(name) + " " + short
 }
 
-// Quoted returns a frame in quotes, truncated if it is long.
-func Quoted(frame []byte) string {
+// abbreviated returns a frame in quotes, truncated if it is long.
+func abbreviated(frame []byte) string {
 	const most = 400
 	if len(frame) <= most {
 		return strconv.Quote(string(frame))

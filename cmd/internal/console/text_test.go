@@ -43,11 +43,11 @@ func TestNameWithID(t *testing.T) {
 }
 
 func TestLongFramesAreTruncatedBetweenRunes(t *testing.T) {
-	got := Quoted([]byte(strings.Repeat("é", 300)))
+	got := abbreviated([]byte(strings.Repeat("é", 300)))
 	if want := `"` + strings.Repeat("é", 200) + `"… (600 bytes)`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	got = Quoted([]byte("x" + strings.Repeat("é", 300)))
+	got = abbreviated([]byte("x" + strings.Repeat("é", 300)))
 	if want := `"x` + strings.Repeat("é", 199) + `"… (601 bytes)`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -34,8 +34,8 @@ func NewSub() *cobra.Command {
 		Long: `Subscribe to topics, and print each message once, even if several filters match.
 A topic consists of levels separated by slashes. In a filter, + matches one
 level, and a final # matches any number of levels. Put # in quotes, because
-shells treat it as the start of a comment. Long messages are abbreviated; --json
-prints them in full, as "text" or, for binary data, as "body64".
+shells treat it as the start of a comment. On a terminal, long messages are
+abbreviated. --json prints them as "text" or, for binary data, as "body64".
 
 You also get the values that publishers retain ("zyre pub --stay"). If messages
 may be missing, a warning goes to standard error. Instead of that, --json sets
@@ -130,5 +130,5 @@ func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Public
 	if m.AfterGap {
 		fmt.Fprintf(s.stderr, "zyre: messages from %s may be missing, because the connection to it was lost\n", publisher)
 	}
-	out.Linef("%s MESSAGE %s %s %s", out.Clock(), publisher, console.Escape(m.Topic), console.Quoted(m.Payload))
+	out.Linef("%s MESSAGE %s %s %s", out.Clock(), publisher, console.Escape(m.Topic), out.Quoted(m.Payload))
 }

@@ -29,8 +29,8 @@ func TestJobsRunInTheCallersTree(t *testing.T) {
 	}
 	s := clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "test", "--name", "w1", "--workspace", t.TempDir()), "--", "./job.sh")...)
 	s.Want("offers test")
-	if !strings.Contains(s.Stderr.String(), "any code") || !strings.Contains(s.Stderr.String(), "roster") {
-		t.Errorf("the warning: %s", s.Stderr)
+	if code, _, errs := call("\n"); code != cli.ExitFailure || !strings.Contains(errs, "--allow-empty") {
+		t.Errorf("no jobs: %d, %s", code, errs)
 	}
 
 	if code, _, errs := call("a"); code != cli.ExitFailure || !strings.Contains(errs, "./job.sh does not exist") {

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/sendgate"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -189,6 +190,9 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 		return false, in.Moved()
 	}
 	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
+	if treeentry.IsLink(want) && !v.c.isArchive() {
+		return in.hasLocalLink(ctx, v.Path(f), want), nil
+	}
 	if has, err := in.confirm(ctx, v.Path(f), want); has || err != nil {
 		return has, err
 	}

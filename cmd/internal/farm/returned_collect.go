@@ -8,9 +8,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
@@ -90,7 +92,7 @@ func (c *returnCollector) walk(ctx context.Context, visit func(string, fs.FileIn
 	})
 }
 
-// Send passes the job's files to send as chunks, and reports links and special files to notes. If a
+// Send passes the job's files to send as chunks, and reports links, special files and secrets to notes. If a
 // file is unreadable or too large, Send returns an error after sending the others.
 //
 // It removes the files that the job created, so that the next job cannot append to them, and so that
@@ -103,6 +105,8 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 	defer root.Close()
 	var spent budget
 	var firstErr error
+	var created []string // They are removed last, because a secret is recognized by the files next to it.
+	stored := secrets.NewTree(secrets.Set{}, filepath.Clean(c.dir))
 	// The files of a canceled job are removed too. Inside the output of a setup, they would stay forever.
 	err = c.walk(context.WithoutCancel(ctx), func(name string, info fs.FileInfo) error {
 		old, existed := c.before[name]
@@ -112,10 +116,14 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 		isFileOrLink := info.Mode().Type()&^fs.ModeSymlink == 0
 		isNeeded := c.inUse[c.setup.PartOf(name)]
 		if !existed && !isNeeded && isFileOrLink { // A socket may belong to a server of the setup.
-			defer func() { _ = root.Remove(name) }() // If it stays, the next job sees it as unchanged.
+			created = append(created, name)
 		}
 		if !info.Mode().IsRegular() {
 			fmt.Fprintf(notes, "zyre: %q is not returned: it is a link or a special file\n", name)
+			return nil
+		}
+		if !c.patterns.Names(name) && stored.Withholds(filepath.Join(c.dir, name)) {
+			fmt.Fprintf(notes, "zyre: %q is not returned: it is one of zyre's secrets, so --return needs its exact path\n", name)
 			return nil
 		}
 		err := spent.spend(name, uint64(info.Size()))
@@ -125,6 +133,9 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 		firstErr = cmp.Or(firstErr, err)
 		return nil
 	})
+	for _, name := range created {
+		_ = root.Remove(name) // If it stays, the next job sees it as unchanged.
+	}
 	return cmp.Or(firstErr, err)
 }
 

@@ -79,9 +79,6 @@ func (l *Exclusions) WarnWith(warn func(text string)) {
 	}
 }
 
-// ForDeletions is the same as Below.
-func (l *Exclusions) ForDeletions(source string) Exclusions { return l.Below(source) }
-
 // Match reports whether a slash-separated name below the source, or one of its parents, is excluded.
 // It is safe for concurrent use.
 func (l *Exclusions) Match(name string, isDir bool) bool {

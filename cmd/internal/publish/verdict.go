@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // table calls use with the table of results.
@@ -125,4 +126,13 @@ func (p *Job) isComplete() bool {
 		return false
 	}
 	return p.expectsDevices() || (p.shortfall(&v) == nil && p.mirrorFailure() == nil)
+}
+
+// hasUnmirroredReceiver reports whether a comparison has failed at a receiver that wants the files.
+func (p *Job) hasUnmirroredReceiver() bool {
+	var wanting []zyre.ID
+	p.table(func(t *verdict.Table) { wanting = t.Receivers() })
+	return p.mirror.hasResult(func(c *comparison) bool {
+		return c.failure != "" && !c.isDeclined && slices.Contains(wanting, c.peer.ID)
+	})
 }

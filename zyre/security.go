@@ -46,7 +46,8 @@ type Security struct {
 	// Allow is AllowAny, or a file or directory of public keys as written by zyre keygen, zyre
 	// keyring and CZMQ: see curve.LoadKeys. The node reloads it every second (every two with
 	// LowPower), and disconnects peers whose key was removed, with ReasonRevoked. While the
-	// list cannot be read, the node uses the keys that it last loaded.
+	// list cannot be read, the node uses the keys that it last loaded. If only part of it is
+	// invalid, removals still take effect, and additions do not.
 	//
 	// The list can assign names to keys. If a peer claims a name that belongs to another key,
 	// the node ignores the claim, and shows the peer under its own name: see Node.Identity.

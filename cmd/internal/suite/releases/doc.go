@@ -13,6 +13,10 @@
 // A sensor attempts forbidden actions, using both the current version and a released node that
 // enforces no rules. The owner then removes the sensor while another device is offline.
 //
+// TestAFleetUpgradesItself runs the units of the release's guide to fleets in network namespaces, with and
+// without a roster. The devices install firmware that contains the current program. They then get an update,
+// a hotfix from another host, and a new gateway.
+//
 // TestFarmOnFiveHosts distributes this repository's quick tests over three workers, breaks one test
 // and kills one worker. The other results must match a local run, and a released worker
 // without a workspace must receive no jobs. ".ci/run releases" tests six small packages this way,

@@ -91,6 +91,12 @@ var scripts = []script{{
 	delivered: `lines '"ANSWER"' stdout`,
 	want:      "4",
 }, {
+	name:      "no jobs",
+	setup:     `peer ann serve build -- cat`,
+	run:       `zyre call build --each --json </dev/null`,
+	delivered: `lines '"ANSWER"' stdout`,
+	want:      "0",
+}, {
 	name:      "map",
 	setup:     `peer ann map keep lobby`,
 	run:       `zyre map set lobby color blue >/dev/null && zyre map get lobby color --json`,
@@ -108,6 +114,26 @@ var scripts = []script{{
 	run:       `seq -f reading-%g 3000 | timeout --preserve-status 8 zyre log write - --json`,
 	delivered: `all_or_some $(lines reading- ann.out) 3000`,
 	want:      "all",
+}, {
+	name:      "log write to a collector",
+	setup:     `peer ann log collect --db mesh.db`,
+	run:       `timeout --preserve-status 8 zyre log write reading-1 --json`,
+	delivered: `zyre log export --db mesh.db | lines reading-1`,
+	want:      "1",
+}, {
+	name:      "export onto the log",
+	hasNoNode: true,
+	setup:     `peer ann log collect --db mesh.db; zyre log write reading-1; kill $!; wait`,
+	run:       `zyre log export mesh.db --db mesh.db`,
+	delivered: `zyre log export --db mesh.db | lines reading-1`,
+	want:      "1",
+}, {
+	name:      "the log's page",
+	hasNoNode: true,
+	setup:     `peer ann log collect --db mesh.db --http ${SERVER#tcp://}; await http_status /metrics >/dev/null`,
+	run:       `http_status /api/v1/entries /metrics`,
+	delivered: `cat stdout`,
+	want:      "401 200",
 }, {
 	name:      "chat with timeout",
 	setup:     `peer ann chat --state ann --json`,
@@ -127,6 +153,30 @@ var scripts = []script{{
 	run:       `timeout --preserve-status 8 zyre publish src --json`,
 	delivered: `diff -r -x .filemq src dst/src && echo identical`,
 	want:      "identical",
+}, {
+	name:      "publish under another name",
+	setup:     `echo v2 >app.bin; peer ann receive dst`,
+	run:       `timeout --preserve-status 8 zyre publish app.bin app.conf >/dev/null`,
+	delivered: `find dst -name 'app.*' | wc -l`,
+	want:      "0",
+}, {
+	name:      "publish a private file",
+	setup:     `umask 022; echo secret >key; chmod 600 key; peer ann receive dst`,
+	run:       `timeout --preserve-status 8 zyre publish key --json`,
+	delivered: `stat -c %a dst/key`,
+	want:      "600",
+}, {
+	name:      "publish a link that leads outside",
+	setup:     `make_files 1 src; echo secret >key; ln -s ../key src/link; peer ann receive dst`,
+	run:       `timeout --preserve-status 8 zyre publish src >/dev/null`,
+	delivered: `cat dst/src/* | xargs`,
+	want:      "1",
+}, {
+	name:      "publish to a receiver that fails",
+	setup:     `echo v2 >fw; mkdir full; echo own >full/fw; peer ann receive dst; peer bob receive full`,
+	run:       `zyre publish fw >/dev/null`,
+	delivered: `cat dst/fw full/fw | xargs`,
+	want:      "v2 own",
 }, {
 	name:      "roll-out",
 	setup:     `echo v2 >fw; peer lamp receive dst -- tee -a "$PWD/installed"`,
@@ -154,6 +204,13 @@ var scripts = []script{{
 	run:       `zyre filemq client --connect $SERVER --subscribe / --inbox dst --idle 4s --json`,
 	delivered: `cat dst/* | xargs`,
 	want:      "1 2 3 4 5",
+}, {
+	name:      "fetch over a local file",
+	hasNoNode: true,
+	setup:     `make_files 1 src; mkdir dst; echo own >dst/aaa; peer server filemq server --bind $SERVER --publish src:/`,
+	run:       `zyre filemq client --connect $SERVER --subscribe / --inbox dst --idle 4s >/dev/null`,
+	delivered: `cat dst/* | xargs`,
+	want:      "1 own",
 }, {
 	name:      "follow filemq",
 	hasNoNode: true,

@@ -111,11 +111,12 @@ func (f *fleet) enroll() {
 	invite.Finish()
 }
 
-// dropRoster adapts the units to an open mesh, in which devices have only names.
+// dropRoster adapts the units to an open mesh, in which devices have only names. It also drops --overwrite, because
+// the install command alone must let several hosts publish.
 func (f *fleet) dropRoster(deviceEnv ...string) {
 	f.guide = f.guide.with(f.T, "ZYRE_ROSTER=roster ", "").
 		with(f.T, "--role sensor --stay", "--expect "+patched+","+plain+" --stay").
-		with(f.T, "receive inbox", `receive inbox --name "${HOME##*/}"`)
+		with(f.T, "inbox --overwrite", `inbox --name "${HOME##*/}"`)
 	f.deviceEnv = deviceEnv
 }
 
@@ -144,11 +145,7 @@ func (f *fleet) boot(name string) {
 	device.write("booted", image)
 	device.write("firmware-version", version)
 	device.install(program)
-	units := f.guide
-	if !f.hasRoster && name == plain { // Its install command alone must let it accept a new gateway.
-		units = units.with(f.T, " --overwrite", "")
-	}
-	f.receivers[name] = device.startUnit(units, "zyre-receive", f.deviceEnv...)
+	f.receivers[name] = device.startUnit(f.guide, "zyre-receive", f.deviceEnv...)
 }
 
 // reboot waits until the install commands of the devices ask for a reboot, and performs it.
@@ -190,13 +187,19 @@ func (f *fleet) awaitOffer(event string, names ...string) {
 	}
 }
 
-// hotfix publishes a firmware from the owner's machine to one device, while the offer runs.
+// hotfix publishes a firmware from the owner's machine to one device. The standing offer must keep it.
 func (f *fleet) hotfix(version string) {
+	if !f.hasRoster { // Without keys, a file belongs to its sender for as long as that is connected.
+		stop(f.services...)
+	}
 	owner := f.hosts["owner"]
 	owner.write("hotfix.bin", firmware(version, current))
 	publish := owner.start(current, "publish", "hotfix.bin", "--as=fw.bin", "--expect="+patched, "--batch=1", "--wait=5m", "--json")
 	f.reboot(patched)
 	publish.Finish(fields{"type": "CONFIRMED", "device": patched})
+	if !f.hasRoster {
+		f.startGateway()
+	}
 	f.awaitOffer("conflict", patched)
 }
 

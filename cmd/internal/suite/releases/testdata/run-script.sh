@@ -23,6 +23,19 @@ stop_peer_after() {
 # lines TEXT FILE… prints how many lines of each file contain a text.
 lines() { grep -hc -- "$@" | xargs; }
 
+# http_status PATH… prints the status code of each page at the address SERVER.
+http_status() {
+	local address=${SERVER#tcp://} path code codes=()
+	for path; do
+		{
+			printf 'GET %s HTTP/1.0\r\nHost: %s\r\n\r\n' "$path" "$address" >&0
+			read -r _ code _
+		} <>"/dev/tcp/${address/://}" || return
+		codes+=("$code")
+	done
+	echo "${codes[*]}"
+}
+
 count_files() { find "$1" -name .filemq -prune -o -type f -print | wc -l; }
 
 has_files() { (($(count_files "$1") >= $2)); }

@@ -148,6 +148,13 @@ var scripts = []script{{
 	delivered: `lines alarm ann.out`,
 	want:      "1",
 }, {
+	name:  "pipe writes to a map that nobody keeps",
+	setup: `peer ann listen`,
+	run: `echo '{"jsonrpc":"2.0","id":1,"method":"map.set","params":{"map":"lobby","key":"color","text":"blue"}}' |
+		zyre pipe | grep '"id":1'`,
+	delivered: `lines '"result"' stdout`,
+	want:      "1",
+}, {
 	name:      "publish with timeout",
 	setup:     `make_files 5 src; peer ann receive dst`,
 	run:       `timeout --preserve-status 8 zyre publish src --json`,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/suite/compat"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -60,6 +61,7 @@ func TestAFleetUpgradesItself(t *testing.T) {
 }
 
 func TestAnOpenFleetNeedsTheUpgradeStep(t *testing.T) {
+	compat.CheckStep(t, "../../../..", "ZYRE_INSECURE=true")
 	f := newFleet(t)
 	f.dropRoster()
 	f.powerOn()

@@ -48,6 +48,8 @@ type Node struct {
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise
 	// see no progress until the next RecvBatch, and disconnect the node if that takes too long.
 	NoteProgress func()
+	// IsQueueFull reports whether the event queue is applying backpressure. An Observer may call it.
+	IsQueueFull func() bool
 	// Layers contains what Node.Shutdown closes.
 	Layers *Layers
 	// Calls receives the calls of package service, whether or not the node has a Mesh yet.

@@ -25,7 +25,8 @@ func NewListen() *cobra.Command {
 		Short: "Print mesh events as they happen",
 		Long: `Join the mesh and print its events: peers entering and exiting, peers joining
 and leaving groups, and the messages that this node receives. Shouts (group
-messages) are received only for the groups given with --group.
+messages) are received only for the groups given with --group. A slow reader
+slows down the senders. If one of them gives up, the exit code is 1.
 
 With --on, COMMAND runs for each event of the given type, one event at a time.
 The types are enter, exit, join, leave, whisper, shout, leader (a group has
@@ -92,9 +93,12 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, until.time)
 	defer cancel()
 
+	losses := watchLosses(node)
+	until.shutdown.OnFlush(losses.check)
 	seen := 0
 	until.shutdown.ReceiveEvents(node, out, func(ev *zyre.Event) error {
 		out.Event(ev)
+		losses.see(ev)
 		if until.react.wants(ev) {
 			_ = out.Flush() // The event comes before the command's output. Diagnostics never fail.
 			if err := until.react.run(ctx, ev, lookup.PeerVariables(node, out.KeyOf(ev.Peer))); err != nil {

@@ -90,3 +90,23 @@ func privateDir(t *testing.T) fs.FileInfo {
 	hosttest.Chmod(t, dir, 0o700)
 	return check.Must(os.Stat(dir))
 }
+
+func TestOnlyTheModeOfAnOriginalLimitsItsCopy(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	owner := m.member(r.Config(meshtest.Owner), content.Options{})
+	gw := m.member(r.Config("gw"), content.Options{})
+	private := file(t, "x")
+	hosttest.Chmod(t, private, 0o600)
+	for name, publish := range map[string]func(name string) error{
+		"original": func(name string) error { return gw.Publish(private, name) },
+		"stored":   func(name string) error { return hooks.Of(gw.Content).PublishInPlace("", private, name) },
+		"read":     func(name string) error { return gw.PublishReader(strings.NewReader("x"), name) },
+	} {
+		gw.must(publish("firmware/" + name))
+		owner.until(content.Delivered, "firmware/"+name)
+	}
+	path := filepath.Join(t.TempDir(), "usual")
+	check.NoError(t, os.WriteFile(path, nil, 0o666))
+	usual := hosttest.Mode(path)
+	hosttest.WantModes(t, filepath.Join(owner.inbox, "firmware"), map[string]string{"original": "-rw-------", "stored": usual, "read": usual})
+}

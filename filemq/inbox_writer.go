@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -212,7 +213,9 @@ func (k *inboxWriter) setModes(op *engine.Keep) {
 }
 
 // isFinal reports whether an error is permanent, so that a retry would fail the same way.
-func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) }
+func isFinal(err error) bool {
+	return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) || errors.Is(err, verdict.ErrFinal)
+}
 
 // report passes the result of a Keep to the engine. The caller must hold mu.
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
@@ -220,6 +223,7 @@ func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 	if err != nil {
 		in.Err = err.Error()
 		in.Never = isFinal(err)
+		in.IsFailure = errors.Is(err, verdict.ErrFinal)
 	}
 	k.c.step(in)
 }

@@ -89,7 +89,7 @@ func (c *Client) sendStored(now mono.Time, fx *Effects) {
 func addCause(report *wire.Msg, result *Kept) {
 	// The error contains the path, which the sender chooses.
 	hasBadName := strings.Contains(result.Err, ErrName.Error()) && !strings.Contains(report.Path, ErrName.Error())
-	if result.Never && !hasBadName {
+	if result.Never && !hasBadName && !result.IsFailure {
 		report.Options.Add(optionDeclined, "1")
 		return
 	}

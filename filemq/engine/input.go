@@ -107,8 +107,10 @@ type Kept struct {
 	From   int64  // KeepFetch: number of bytes that were already present
 	Err    string // empty after success
 	Never  bool   // the failure is permanent: the name is invalid, or the file was declined
-	Plain  bool   // no pieces are available: the server has to send files itself
-	Ended  bool   // KeepFetch: a later Keep for the same path canceled it
+	// IsFailure makes the server learn Err even with Never, instead of taking the file for declined.
+	IsFailure bool
+	Plain     bool // no pieces are available: the server has to send files itself
+	Ended     bool // KeepFetch: a later Keep for the same path canceled it
 }
 
 // Stored means that the inboxes have performed all Keeps so far, except for commits in progress and

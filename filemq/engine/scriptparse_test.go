@@ -216,6 +216,10 @@ func parseMessage(l *enginetest.Line) wire.Msg {
 		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, "1")
 		m.Options.Add(optionModes, "1")
+	case "ICANHAZ-LIMITS":
+		m = parseICANHAZ(l)
+		m.Options.Add(optionModes, modesWithGroups)
+		m.Options.Add(optionNoChmod, "1")
 	case "ICANHAZ-GROUPS":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionModes, modesWithGroups)

@@ -197,7 +197,7 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 // workers can add some.
 func (a *attempt) handleChunk(mark byte, rest []byte) error {
 	switch mark {
-	case fileMark, dataMark:
+	case fileMark, dataMark, privateMark:
 		if a.download != nil {
 			a.download.Add(mark, rest)
 		}

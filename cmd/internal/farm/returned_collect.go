@@ -8,18 +8,21 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // The first byte of a chunk identifies its type.
 const (
-	fileMark = 'f' // begins a file: its size as a varint, and its path
-	dataMark = 'd' // the next bytes of that file
+	fileMark    = 'f' // begins a file: its size as a varint, and its path
+	dataMark    = 'd' // the next bytes of that file
+	privateMark = 'p' // no payload: other users cannot read the next file
 )
 
 const (
@@ -127,6 +130,9 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 			return nil
 		}
 		err := spent.spend(name, uint64(info.Size()))
+		if err == nil && isPrivate(root, name, info) {
+			err = send([]byte{privateMark})
+		}
 		if err == nil {
 			err = sendFile(root, name, info.Size(), send)
 		}
@@ -137,6 +143,16 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 		_ = root.Remove(name) // If it stays, the next job sees it as unchanged.
 	}
 	return cmp.Or(firstErr, err)
+}
+
+// isPrivate reports whether the mode of a file, or of one of its directories below root, keeps others from reading it.
+func isPrivate(root *os.Root, name string, info fs.FileInfo) bool {
+	for dir := path.Dir(name); dir != "." && disk.HasModes; dir = path.Dir(dir) {
+		if parent, err := root.Lstat(dir); err != nil || parent.Mode()&0o001 == 0 {
+			return true
+		}
+	}
+	return disk.HasModes && info.Mode()&0o004 == 0
 }
 
 func isUnchanged(old, now fs.FileInfo) bool {

@@ -31,6 +31,8 @@ type returnDownload struct {
 	file *os.File // the file that is being written, or nil
 	name string   // its final path in dir
 	left uint64   // its missing bytes
+
+	isPrivate bool // the next file is only for its owner
 }
 
 // Download begins an attempt of a job, and moves the files of its previous attempt out of the way.
@@ -39,12 +41,17 @@ func (d *returnDir) Download(job int) *returnDownload {
 	return &returnDownload{dir: d, job: job, err: d.setAside(job)}
 }
 
-// Add handles a chunk of type fileMark or dataMark. After an error, it skips to the next file.
+// Add handles a chunk of type fileMark, dataMark or privateMark. After an error, it skips to the next file.
 func (d *returnDownload) Add(mark byte, rest []byte) {
+	if mark == privateMark {
+		d.isPrivate = true
+		return
+	}
 	var err error
 	if mark == fileMark {
 		d.discardIncomplete()
 		err = d.begin(rest)
+		d.isPrivate = false
 	} else {
 		err = d.write(rest)
 	}
@@ -90,7 +97,11 @@ func (d *returnDownload) begin(header []byte) (err error) {
 			return err
 		}
 	}
-	d.file, err = d.dir.root.Create(d.temporaryName())
+	mode := os.FileMode(0o666)
+	if d.isPrivate {
+		mode = 0o600
+	}
+	d.file, err = d.dir.root.OpenFile(d.temporaryName(), os.O_RDWR|os.O_CREATE|os.O_TRUNC, mode)
 	return err
 }
 

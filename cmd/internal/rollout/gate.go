@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
@@ -23,6 +24,15 @@ func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 // admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication, and its sender
 // may replace what is there.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
+	err := r.checkArrival(ctx, a)
+	// Retries would only delay the end of a single run, whereas a standing offer waits for the name to become free.
+	if errors.Is(err, engine.ErrOtherSender) && !slices.Contains(a.Groups, StandingGroup) {
+		return errtext.New(err.Error(), err, verdict.ErrFinal)
+	}
+	return err
+}
+
+func (r *Receiver) checkArrival(ctx context.Context, a *hooks.Arrival) error {
 	file := engine.File(a.File)
 	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
 	if a.IsDeletion {

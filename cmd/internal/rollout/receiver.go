@@ -128,6 +128,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())
 	}
+	r.claims.stop = r.node.Observe(zyre.Observer{Event: r.claims.notePeer})
 	inbox.SetGate(r.admit, r.outcome)
 	return r, nil
 }
@@ -238,6 +239,7 @@ func (r *Receiver) Close(ctx context.Context) error {
 	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+lookup.ConnectTime(r.node))
 	defer cancel()
 	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
+	r.claims.stop()
 	r.persistOrWarn()
 	return r.closeFiles()
 }

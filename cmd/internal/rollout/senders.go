@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,14 +19,47 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxClaims is the number of claims above which those of departed publishers are dropped. They are kept until then,
-// because a large file can arrive after its publisher has left.
-const maxClaims = 1024
+// maxDepartedClaims limits the claims of publishers that have left. A large file can still arrive after that.
+const maxDepartedClaims = 1024
 
 // claims contains the last offer of each publisher, which shows who it is.
 type claims struct {
-	mu     sync.Mutex
-	byPeer map[zyre.ID]*engine.Offer // guarded by mu
+	mu       sync.Mutex
+	byPeer   map[zyre.ID]*engine.Offer // guarded by mu
+	departed []zyre.ID                 // guarded by mu; oldest first
+
+	stop func() // ends the calls of notePeer
+}
+
+func (c *claims) get(peer zyre.ID) *engine.Offer {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.byPeer[peer]
+}
+
+func (c *claims) put(peer zyre.ID, offer *engine.Offer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.byPeer[peer] = offer
+}
+
+// notePeer is a zyre.Observer.Event. A claim belongs to one run, although the next one may have the same ID.
+func (c *claims) notePeer(ev *zyre.Event) {
+	if ev.Kind != zyre.Enter && ev.Kind != zyre.Exit {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if ev.Kind == zyre.Enter {
+		delete(c.byPeer, ev.Peer)
+		return
+	}
+	// Even without a claim, because a call that is still running may add one.
+	c.departed = append(c.departed, ev.Peer)
+	if len(c.departed) > maxDepartedClaims {
+		delete(c.byPeer, c.departed[0]) // If it has returned, it is asked again.
+		c.departed = c.departed[1:]
+	}
 }
 
 // A senderRequest asks a publisher for its engine.Claim. Releases up to 0.9.0 answer with their newest offer.
@@ -41,23 +73,9 @@ func keepsOwners(node *zyre.Node, command *Command, how *Receiving) bool {
 	return node.Curve() == nil && command == nil && len(how.From) == 0 && !how.Overwrite
 }
 
-func (r *Receiver) noteClaim(peer zyre.ID, offer *engine.Offer) {
-	r.claims.mu.Lock()
-	defer r.claims.mu.Unlock()
-	if r.claims.byPeer[peer] == nil && len(r.claims.byPeer) >= maxClaims {
-		maps.DeleteFunc(r.claims.byPeer, func(id zyre.ID, _ *engine.Offer) bool {
-			_, isConnected := r.node.Peer(id)
-			return !isConnected
-		})
-	}
-	r.claims.byPeer[peer] = offer
-}
-
 // claimOf returns an offer that shows who sends a file, or nil if the sender does not say.
 func (r *Receiver) claimOf(ctx context.Context, a *hooks.Arrival) (*engine.Offer, error) {
-	r.claims.mu.Lock()
-	offer := r.claims.byPeer[a.Peer]
-	r.claims.mu.Unlock()
+	offer := r.claims.get(a.Peer)
 	if offer != nil || !slices.Contains(a.Groups, NumbersGroup) {
 		return offer, nil
 	}
@@ -76,7 +94,7 @@ func (r *Receiver) claimOf(ctx context.Context, a *hooks.Arrival) (*engine.Offer
 		return nil, errtext.New("the publisher sent a malformed publication", filemq.ErrDeclined)
 	}
 	offer = &engine.Offer{Stamp: offer.Stamp, After: offer.After, Claim: offer.Claim}
-	r.noteClaim(a.Peer, offer)
+	r.claims.put(a.Peer, offer)
 	return offer, nil
 }
 
@@ -85,7 +103,7 @@ func (r *Receiver) checkSender(file engine.File, from engine.Sender, offer *engi
 	if !r.keepsOwners || offer == nil {
 		return nil
 	}
-	r.noteClaim(from.ID, offer)
+	r.claims.put(from.ID, offer)
 	r.apply(func() { err = r.engine.CheckSender(file, from, offer) })
 	if err == nil || !r.hasFile(file) {
 		return nil
@@ -140,7 +158,7 @@ func otherSenderError(offer *engine.Offer, advice string) error {
 	if offer.Sender == "" {
 		text += ", of a release after 0.9.0"
 	}
-	return errtext.New(text, fileguard.ErrForeign)
+	return errtext.New(text, engine.ErrOtherSender, fileguard.ErrForeign)
 }
 
 // serveClaim answers a senderRequest. The publisher may not have published any file yet.

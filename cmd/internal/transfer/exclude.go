@@ -24,7 +24,7 @@ type Exclusions []exclusion
 type exclusion struct {
 	glob       string
 	written    string // before it was normalized, but with slashes, and without a final one
-	isAnchored bool // it matches the whole name below the source, and not only the last segment
+	isAnchored bool   // it matches the whole name below the source, and not only the last segment
 	isForDirs  bool
 	nested     *nestedWarning // nil unless only an inner slash anchors the pattern
 }

@@ -1,10 +1,14 @@
 package verdict
 
 import (
+	"errors"
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
 )
+
+// ErrFinal matches an inbox's error for a file that counts as Failed, but that its client does not request again.
+var ErrFinal = errors.New("a retry would fail too")
 
 // Kind is the type of a Fact. The kinds from Offered on are also the states of a file at a receiver, where
 // zero means that nothing has happened yet.

@@ -9,6 +9,8 @@
 //     NAME.changed-N, that receive --overwrite may replace or delete a modified copy, and that a directory is
 //     deleted with the last copy in it.
 //   - Everything else in the destination is a complete version of what the source had under that name.
+//   - No file arrives readable by a group or others that could not read its source.
+//   - Without receive --overwrite, another sender cannot replace a copy.
 //   - Exit code 0 means that everything has a copy of the right kind and mode, at least as new as the source was at the start.
 //   - If nothing of the user's is in the way, the command exits with 0, even after a kill.
 //   - Nothing outside the destination is read or changed through a link.

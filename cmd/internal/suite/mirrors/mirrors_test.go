@@ -163,6 +163,21 @@ func (w *world) play() {
 			w.runUntilSuccess()
 		}
 	}
+	if !w.isTrack && !w.overwrite {
+		w.runAsStranger()
+	}
+}
+
+// runAsStranger lets a sender with another home directory publish its own version of a copy, which must not arrive.
+func (w *world) runAsStranger() {
+	home := w.t.TempDir()
+	hosttest.WriteFile(w.t, filepath.Join(home, "src", anchor), "a stranger's")
+	w.startReceiver()
+	w.prepare = func(cmd *exec.Cmd) { cmd.Env = append(cmd.Env, hosttest.HomeEnv(home)...) }
+	stranger := w.start(clitest.OnLoopback(w.port, "publish", filepath.Join(home, "src"), "--name", "p", "--wait", timeout.String(), "--to", "r")...)
+	w.await(stranger, nil)
+	w.observe("after another sender's run")
+	check.Equal(w.t, "the other sender's exit code", stranger.ProcessState.ExitCode(), 1)
 }
 
 // change changes the source up to n times, and lets the user work in the destination.

@@ -75,12 +75,13 @@ type model struct {
 	settings
 	source  tree
 	dest    map[string]entry
-	offered map[string][]string // by name, the contents that a running command could see since its last success
-	records map[string][]string // by name, the contents that the command may have recorded as written by itself
+	offered map[string][]string    // by name, the contents that a running command could see since its last success
+	records map[string][]string    // by name, the contents that the command may have recorded as written by itself
+	shown   map[string]fs.FileMode // by content, all permissions that a command could see on a file of the source
 }
 
 func newModel(s settings) *model {
-	return &model{s, tree{}, map[string]entry{}, map[string][]string{}, map[string][]string{}}
+	return &model{s, tree{}, map[string]entry{}, map[string][]string{}, map[string][]string{}, map[string]fs.FileMode{}}
 }
 
 // offer notes that a command can see the source as it is now.
@@ -89,6 +90,7 @@ func (m *model) offer() {
 		if m.isExcluded(name) {
 			continue
 		}
+		m.shown[n.content] |= n.mode
 		if !slices.Contains(m.offered[name], n.content) {
 			m.offered[name] = append(m.offered[name], n.content)
 		}
@@ -196,6 +198,9 @@ func (m *model) explain(seen tree) (dest map[string]entry, wrong []string) {
 		isUnchanged := existed && old.content == n.content
 		if !isUnchanged && !slices.Contains(m.offered[name], n.content) {
 			wrong = append(wrong, fmt.Sprintf("not from the source: %s is a %v", name, n))
+		}
+		if isNewFile := !isUnchanged && !n.isDir() && !n.isLink(); isNewFile && n.mode&0o044&^m.shown[n.content] != 0 {
+			wrong = append(wrong, fmt.Sprintf("more readable than its source has ever been: %s is a %v", name, n))
 		}
 		dest[name] = entry{node: n, owner: command}
 	}

@@ -69,10 +69,12 @@ func TestStoredMirrorOwnsItsLinksAndHiddenFiles(t *testing.T) {
 	})
 }
 
+// The inbox recognizes the sender by the origin of its publications, which is in the sample's configuration.
 func TestStoredInboxUpdatesItsLinksAndHiddenFiles(t *testing.T) {
-	t.Parallel()
-	eachSampleWith(t, "tree/inbox", func(s *sample) {
+	eachInOwnProcess(t, archivesWith(t, "tree/inbox"), func(s *sample) {
 		s.changeTree()
+		s.check(os.Rename(s.path("tree/config"), s.path("tree/.config")))
+		hosttest.SetHome(s, s.path("tree"))
 		s.start(nil, "receive", s.path("tree/inbox"), "--archive", "--name", "nas")
 		s.run("", s.inMesh("publish", s.path("tree/app"), "--archive", "--expect", "nas", "--name", "desk", "--wait", "1m")...)
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("tree/inbox/app")), ".env=second kept->plain moved->.env plain=first\n")

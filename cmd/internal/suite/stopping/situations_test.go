@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/suite/program"
 )
 
 // A situation is a column of the table.
@@ -39,7 +41,7 @@ func onFile(c *cell, in *instance)      { in.stdout = newFile(c.t, c.path("stdou
 
 // verbose makes sure that a command writes to standard error, if it has a log.
 func verbose(c *cell, in *instance) {
-	if cmd, _, _ := commandTree().Find(strings.Fields(c.row.args)); cmd.Flag("log-level") != nil {
+	if cmd, _, _ := program.Tree().Find(strings.Fields(c.row.args)); cmd.Flag("log-level") != nil {
 		in.flags = " --log-level debug"
 	}
 }

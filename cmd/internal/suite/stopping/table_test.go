@@ -5,9 +5,7 @@ package stopping
 import (
 	"flag"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -17,23 +15,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/bench"
-	"github.com/zyremesh/go-zyre/cmd/internal/bridgecmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/chat"
-	"github.com/zyremesh/go-zyre/cmd/internal/logcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/menu"
-	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
-	"github.com/zyremesh/go-zyre/cmd/internal/testercmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/top"
-	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/cmd/internal/suite/program"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-var (
-	concurrentCells = flag.Int("cells", 24, "run this many cells of the table concurrently")
-	builtProgram    = flag.String("zyre", "", "test this program instead of building one")
-)
+var concurrentCells = flag.Int("cells", 24, "run this many cells of the table concurrently")
 
 func TestMain(m *testing.M) {
 	// A child process inherits an ignored signal, as under nohup, but not a handler.
@@ -109,7 +96,7 @@ func TestTable(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("needs Unix signals and a shell")
 	}
-	bin := programDir(t)
+	bin := program.Dir(t)
 	// Cells mostly wait, so their number does not depend on the CPUs, as it would with t.Parallel.
 	slots := make(chan struct{}, *concurrentCells)
 	var rows sync.WaitGroup
@@ -136,38 +123,8 @@ func testRow(t *testing.T, r *row, situations []situation, bin string, slots cha
 	cells.Wait()
 }
 
-// programDir returns a directory that contains zyre.
-func programDir(t *testing.T) string {
-	t.Helper()
-	program := filepath.Join(t.TempDir(), "zyre")
-	if *builtProgram != "" {
-		check.NoError(t, os.Symlink(*builtProgram, program))
-		return filepath.Dir(program)
-	}
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("needs the go command, or the flag -zyre")
-	}
-	build := exec.Command("go", "build", "-ldflags=-s", "-buildvcs=false", "-o", program, "github.com/zyremesh/go-zyre/cmd/zyre")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building zyre: %v\n%s", err, out)
-	}
-	return filepath.Dir(program)
-}
-
-// commandTree returns the commands of zyre. The menu adds a placeholder for each one that is not passed to
-// it, such as demo, which is defined in the main package.
-func commandTree() *cobra.Command {
-	root := menu.New("zyre", menu.Large{
-		Chat: chat.NewCommand(), Top: top.NewCommand(), Log: logcmd.New(), Bridge: bridgecmd.New(),
-		MQTT: mqtt.NewCommand(), Bench: bench.NewCommand(), Tester: testercmd.New(),
-	})
-	root.InitDefaultHelpCmd()
-	root.InitDefaultCompletionCmd()
-	return root
-}
-
 func TestEveryCommandHasARow(t *testing.T) {
-	root := commandTree()
+	root := program.Tree()
 	hasRow := map[*cobra.Command]bool{}
 	for _, r := range allRows() {
 		cmd, _, err := root.Find(strings.Fields(r.args))
@@ -179,16 +136,9 @@ func TestEveryCommandHasARow(t *testing.T) {
 		}
 		hasRow[cmd] = true
 	}
-	var walk func(*cobra.Command)
-	walk = func(cmd *cobra.Command) {
-		if !hasRow[cmd] {
-			t.Errorf("%q has no row: add one to daemons_test.go or tasks_test.go", cmd.CommandPath())
-		}
-		for _, sub := range cmd.Commands() {
-			walk(sub)
-		}
+	for _, path := range program.Missing(root, hasRow) {
+		t.Errorf("%q has no row: add one to daemons_test.go or tasks_test.go", path)
 	}
-	walk(root)
 }
 
 func TestEveryRowIsComplete(t *testing.T) {

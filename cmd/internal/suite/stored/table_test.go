@@ -5,7 +5,6 @@ package stored
 import (
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,15 +12,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/cmd/internal/suite/program"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-var (
-	concurrentCells = flag.Int("cells", 12, "run this many cells of the table concurrently")
-	builtProgram    = flag.String("zyre", "", "test this program instead of building one")
-)
+var concurrentCells = flag.Int("cells", 12, "run this many cells of the table concurrently")
 
 // homes counts the calls of newHome.
 var homes atomic.Int32
@@ -152,18 +148,7 @@ func newBase(t *testing.T) string {
 	base := filepath.Dir(t.TempDir())
 	hosttest.Chmod(t, base, 0o755)
 	hosttest.Mkdir(t, filepath.Join(base, "tmp"), 0o777)
-	program := filepath.Join(base, "zyre")
-	install := exec.Command("cp", *builtProgram, program)
-	if *builtProgram == "" {
-		install = exec.Command("go", "build", "-ldflags=-s", "-buildvcs=false", "-o", program, "github.com/zyremesh/go-zyre/cmd/zyre")
-	}
-	if _, err := exec.LookPath(install.Path); err != nil {
-		t.Skip("needs the go command, or the flag -zyre")
-	}
-	if out, err := install.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", install, err, out)
-	}
-	check.NoError(t, os.Chmod(program, 0o755))
+	program.Install(t, base)
 	return base
 }
 

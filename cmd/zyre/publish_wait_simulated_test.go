@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -32,7 +33,7 @@ func TestPublishWaitsOnlyOnceForAReceiverThatHasDisconnected(t *testing.T) {
 	c := sendingCommand{command: "publish hello --wait 1s", peer: "receive DIR", proof: "hello"}
 	r := waitScene{hasAnn: true, bob: quittingReceiver(time.Minute)}.play(t, c)
 	// The first wait and its repetition each take --wait and an overtime of 3 s.
-	r.expect(t, "ann", 8*time.Second+settled, false)
+	r.expectExit(t, cli.ExitFailure, "ann", 8*time.Second+settled, false)
 	if r.took < 8*time.Second {
 		t.Errorf("the command took only %v, so the wait was not repeated", r.took)
 	}
@@ -45,7 +46,7 @@ func TestPublishNamesAReceiverThatLeavesHalfway(t *testing.T) {
 	preparePublication(t)
 	c := sendingCommand{command: "publish hello --wait 1s", peer: "receive DIR", proof: "hello"}
 	r := waitScene{hasAnn: true, bob: quittingReceiver(0)}.play(t, c)
-	r.expect(t, "ann", time.Second, false)
+	r.expectExit(t, cli.ExitFailure, "ann", time.Second, false)
 	if !regexp.MustCompile(`warning: bob \w+ disconnected before receiving all files`).MatchString(r.stderr) {
 		t.Errorf("want a warning about bob alone; standard error is %q", r.stderr)
 	}

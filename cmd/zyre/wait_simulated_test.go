@@ -192,7 +192,12 @@ func (r *waitResult) collect(c sendingCommand, stdout, stderr *clitest.Output, p
 // expect checks that the command has succeeded in time, and has reached a peer.
 func (r waitResult) expect(t *testing.T, peer string, most time.Duration, isBobNamed bool) {
 	t.Helper()
-	if r.code != cli.ExitOK {
+	r.expectExit(t, cli.ExitOK, peer, most, isBobNamed)
+}
+
+func (r waitResult) expectExit(t *testing.T, code int, peer string, most time.Duration, isBobNamed bool) {
+	t.Helper()
+	if r.code != code {
 		t.Errorf("the exit code is %d: %s", r.code, r.stderr)
 	}
 	if r.took > most {
@@ -254,7 +259,11 @@ func TestCommandsWaitForAConnectedReceiver(t *testing.T) {
 			t.Run(name+"/"+delay.String(), func(t *testing.T) {
 				var hasFile atomic.Bool
 				r := waitScene{hasAnn: true, bob: slowReceiver(delay, &hasFile)}.play(t, c)
-				r.expect(t, "ann", 11*time.Second, false)
+				code := cli.ExitOK
+				if name == "publish" && !wantsFile {
+					code = cli.ExitFailure
+				}
+				r.expectExit(t, code, "ann", 11*time.Second, false)
 				if hasFile.Load() != wantsFile {
 					t.Errorf("bob has the file: %t", hasFile.Load())
 				}

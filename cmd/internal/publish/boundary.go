@@ -70,11 +70,14 @@ func (a *argument) check(at string, info fs.FileInfo) error {
 	}
 	own := disk.ResolveExisting(a.path) // A link that is the argument may have been changed since the listing.
 	verdict := errOutside
-	for top, below := target, ""; top != below && verdict != nil; top, below = filepath.Dir(top), top {
+	for top := target; verdict != nil; top = filepath.Dir(top) {
 		if top == own {
 			verdict = a.checkBelow(top, target, info)
 		} else if other := a.arguments[top]; other != nil && other != a {
 			verdict = other.checkBelow(top, target, info)
+		}
+		if top == filepath.Dir(top) {
+			break
 		}
 	}
 	if !errors.Is(verdict, errOutside) {
@@ -97,8 +100,9 @@ func (a *argument) checkBelow(top, target string, info fs.FileInfo) error {
 	if err != nil {
 		return err
 	}
-	for name, isDir := filepath.ToSlash(rel), info.IsDir(); name != "."; name, isDir = path.Dir(name), true {
-		if why, isSkipped := a.skips(name, isDir); isSkipped && why != ownState {
+	own := filepath.ToSlash(rel)
+	for name := own; name != "."; name = path.Dir(name) {
+		if why, isSkipped := a.skips(name, name != own || info.IsDir()); isSkipped && why != ownState {
 			return errLeftOut
 		}
 		if treeentry.IsState(name) || a.Secrets.IsSecret(filepath.Join(top, name)) {

@@ -143,7 +143,7 @@ func (p *Job) mirrorFailure() error {
 	case !p.Mirror:
 	case p.mirrored == 0:
 		return errors.New("no receiver has confirmed the deletions: see the warnings for the reason")
-	case p.mirror.hasResult(func(c *comparison) bool { return c.failure != "" && !c.isDeclined }):
+	case p.hasUnmirroredReceiver():
 		return errors.New("a receiver has not confirmed the deletions: see the warnings for the reason")
 	}
 	return nil

@@ -68,7 +68,8 @@ func (f *pageFlags) check(isInsecure bool) (pageAccess, error) {
 	access := pageAccess{addr: net.JoinHostPort(host, port)}
 	switch {
 	case f.tokenFile != "":
-		if access.token, err = readToken(f.tokenFile, textfile.Anyone); err != nil {
+		access.token, err = readToken(f.tokenFile, textfile.Anyone)
+		if err != nil {
 			return pageAccess{}, console.Usagef("--http-token-file: %w", err)
 		}
 	case !isInsecure:

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestTheCollectorsOwnToken(t *testing.T) {
@@ -32,7 +33,7 @@ func TestTheCollectorsOwnToken(t *testing.T) {
 		"SQLite in a service":      {db: "log.db", state: "state", file: beside},
 		"a link to the log":        {db: "link", prepare: func() error { return os.Symlink("log.db", "link") }, file: beside},
 		"PostgreSQL in a service":  {state: "state:other", file: inState},
-		"PostgreSQL":               {file: "zyre/" + tokenName},
+		"PostgreSQL":               {file: "CONFIG/zyre/" + tokenName},
 		"unwritable in a service":  {db: "log.db", state: "state", prepare: block, file: inState},
 		"unwritable":               {db: "log.db", prepare: block, warning: "cannot save"},
 		"missing state directory":  {state: "none", warning: "cannot save"},
@@ -44,8 +45,8 @@ func TestTheCollectorsOwnToken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			t.Chdir(dir)
-			t.Setenv("HOME", dir)
-			t.Setenv("XDG_CONFIG_HOME", dir)
+			hosttest.SetHome(t, dir)
+			c.file = strings.Replace(c.file, "CONFIG", check.Must(os.UserConfigDir()), 1)
 			t.Setenv(envState, c.state)
 			check.NoError(t, os.Mkdir("state", 0o700))
 			if c.prepare != nil {
@@ -65,7 +66,7 @@ func TestTheCollectorsOwnToken(t *testing.T) {
 				check.Equal(t, "file", first.file, "")
 				return
 			}
-			if !filepath.IsAbs(first.file) || !strings.HasSuffix(first.file, "/"+c.file) {
+			if !filepath.IsAbs(first.file) || !strings.HasSuffix(first.file, filepath.Join("/", c.file)) {
 				t.Errorf("the token is in %s, want %s", first.file, c.file)
 			}
 			check.Equal(t, "mode", check.Must(os.Stat(first.file)).Mode(), 0o600)

@@ -30,7 +30,9 @@
 // The rename replaces an existing file even if it is open; on Windows, this requires version 10 and NTFS.
 //
 // Only its owner can read a partial file. A complete one gets the permission bits of the file that it
-// replaces, or else those that the umask allows. Its owner can always read and write it. It also keeps
+// replaces, or else those that the umask allows. If the sender reports modes, a new file or directory gives
+// group and others no permission that its source lacks, and an existing one loses those of a class that
+// cannot read the source. Its owner can always read and write a file. It also keeps
 // the owner and group of a replaced file where that is permitted. Otherwise, the new group gets no more
 // permissions than others have. A new file in a setgid directory gets the group of that directory.
 //

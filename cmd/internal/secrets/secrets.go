@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 )
@@ -16,13 +17,18 @@ import (
 var ErrWithheld = errors.New(Kinds + " are not sent: to send one on purpose, put it in an archive")
 
 // A Set contains the secret files and directories that a command uses. They are recognized by
-// identity, so links and other spellings of a path match too. The zero value is empty.
+// identity, so links and other spellings of a path match too, and so does a file that replaces one. The zero value is empty.
 type Set struct {
 	// WasSent, if not nil, reports whether this version of a file has been sent before, so that it need not be opened.
 	WasSent func(path string, info fs.FileInfo) bool
 
-	inUse      []fs.FileInfo
+	inUse      []usedFile
 	givenNames []string // base names of the files that the user has named
+}
+
+type usedFile struct {
+	path string      // absolute, and without links
+	info fs.FileInfo // when the command started
 }
 
 // InUse returns the set of those paths that exist. A roster directory also adds its key files.
@@ -33,7 +39,7 @@ func InUse(paths ...string) Set {
 		if err != nil {
 			continue
 		}
-		s.inUse = append(s.inUse, info)
+		s.inUse = append(s.inUse, usedFile{disk.ResolveExisting(path), info})
 		if info.IsDir() {
 			s.inUse = append(s.inUse, InUse(rosterfile.Dir(path).SecretFiles()...).inUse...)
 		}
@@ -43,7 +49,15 @@ func InUse(paths ...string) Set {
 
 // Contains reports whether info describes a member of the set.
 func (s Set) Contains(info fs.FileInfo) bool {
-	return slices.ContainsFunc(s.inUse, func(used fs.FileInfo) bool { return os.SameFile(used, info) })
+	return slices.ContainsFunc(s.inUse, func(used usedFile) bool { return os.SameFile(used.info, info) || used.isReplacedBy(info) })
+}
+
+func (u usedFile) isReplacedBy(info fs.FileInfo) bool {
+	if !strings.EqualFold(info.Name(), filepath.Base(u.path)) {
+		return false
+	}
+	now, err := os.Stat(u.path)
+	return err == nil && os.SameFile(now, info)
 }
 
 // IsSecret reports whether path, after following links, is in the set, or satisfies IsStored or IsBackup.

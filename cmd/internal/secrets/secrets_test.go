@@ -90,6 +90,33 @@ func TestStoredSecretsAreRecognizedAnywhere(t *testing.T) {
 	wantSecret(t, Set{}, true, ".", "identity", "files/abc")
 }
 
+func TestAFileThatReplacesASecretIsSecret(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeAll(t, "pass", "next", "other/pass")
+	s := InUse("pass")
+	for _, move := range [][2]string{{"pass", "previous"}, {"next", "pass"}} {
+		if err := os.Rename(move[0], move[1]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantSecret(t, s, true, "pass", "previous")
+	wantSecret(t, s, false, "other/pass")
+}
+
+func TestAGeneratedPassphraseIsRecognizedUnderAnyName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const passphrase = "abcde-fghij-klmno-pqrst-uvwxy-2"
+	wide := "\xff\xfe" + strings.Join(strings.Split(passphrase+"\r\n", ""), "\x00") + "\x00"
+	for name, text := range map[string]string{
+		"unix": passphrase + "\n", "bare": passphrase, "notepad": "\ufeff" + passphrase + "\r\n", "powershell": wide,
+		"serial": strings.ToUpper(passphrase), "prose": "the passphrase is " + passphrase,
+	} {
+		hosttest.WriteFile(t, name, text)
+	}
+	wantSecret(t, Set{}, true, "unix", "bare", "notepad", "powershell")
+	wantSecret(t, Set{}, false, "serial", "prose")
+}
+
 func TestACopyOfTheSigningKeyIsRecognized(t *testing.T) {
 	t.Chdir(t.TempDir())
 	seed := strings.Repeat("5a", 32) + "\n"

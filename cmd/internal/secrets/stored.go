@@ -21,11 +21,14 @@ const (
 	chatIdentity = "identity"
 	// maxCert limits how much of a file is read to check whether it is a key, in bytes.
 	maxCert = 1 << 20
+	// The size of a file with a generated passphrase, in bytes. The largest is in UTF-16, with a blank line.
+	minPassphraseFile = 31
+	maxPassphraseFile = 72
 )
 
 // IsStored reports whether path, which info describes, is a secret that the program has stored for any
 // mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
-// state, passphrases or any part of them, a letter box, or a signing key, a secret certificate or the token of a
+// state, passphrases or any part of them, a letter box, a generated passphrase, or a signing key, a secret certificate or the token of a
 // log's page under its usual name.
 func IsStored(path string, info fs.FileInfo) bool {
 	return isInChatState(filepath.Dir(path)) || isStoredItself(path, info)
@@ -43,7 +46,16 @@ func isStoredItself(path string, info fs.FileInfo) bool {
 		return isRoster(rosterfile.Dir(path)) || isChatState(path)
 	}
 	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info) ||
-		isChatPassphrase(path) || isPageToken(path)
+		isChatPassphrase(path) || isPageToken(path) || isGeneratedPassphrase(path, info)
+}
+
+// isGeneratedPassphrase recognizes the file of "zyre keygen --passphrase" under any name, however an editor has saved it.
+func isGeneratedPassphrase(path string, info fs.FileInfo) bool {
+	if !info.Mode().IsRegular() || info.Size() < minPassphraseFile || info.Size() > maxPassphraseFile {
+		return false
+	}
+	text, err := textfile.Bytes(path, maxPassphraseFile, textfile.Anyone)
+	return err == nil && textfile.IsGenerated(textfile.Passphrase(string(text)))
 }
 
 func isPageToken(path string) bool { return matchesAny(tokenNames, filepath.Base(path)) }

@@ -21,6 +21,12 @@ func NewPassphrase(random string) string {
 	return string(bytes.Join(groups, []byte("-")))
 }
 
+// IsGenerated reports whether a passphrase can be a result of NewPassphrase.
+func IsGenerated(passphrase string) bool {
+	text := strings.ReplaceAll(passphrase, "-", "")
+	return len(text) == generatedLength && strings.Trim(text, generatedAlphabet) == "" && passphrase == NewPassphrase(text)
+}
+
 // LooksMistyped reports whether a passphrase resembles a result of NewPassphrase, but cannot be one. It does not
 // detect a wrong character that NewPassphrase also uses.
 func LooksMistyped(passphrase string) bool {
@@ -29,6 +35,5 @@ func LooksMistyped(passphrase string) bool {
 	whole := slices.DeleteFunc(groups, func(group string) bool { return len(group) != groupLength })
 	hasSimilarLength := len(text) >= generatedLength-maxSlips && len(text) <= generatedLength+maxSlips
 	isSimilar := hasSimilarLength && len(whole) >= generatedLength/groupLength-maxSlips
-	isExact := len(text) == generatedLength && strings.Trim(text, generatedAlphabet) == "" && passphrase == NewPassphrase(text)
-	return isSimilar && !isExact
+	return isSimilar && !IsGenerated(passphrase)
 }

@@ -79,11 +79,22 @@ func TestRulesThatAreNotAppliedAreReported(t *testing.T) {
 	for _, dir := range []string{
 		filepath.Join(newRepository(t, files{".gitignore": "d/\n", "d/x": ""}), "d"),
 		filepath.Join(write(t, t.TempDir(), files{".gitignore": "x\n", "d/x": ""}), "d"),
-		newRepository(t, files{".gitignore": "\xff\xfex\x00\n\x00", "x": ""}),
 	} {
 		if s := wantSent(t, dir, Filter{}, "x"); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "not applied") {
 			t.Errorf("warnings: %q", s.Warnings)
 		}
+	}
+}
+
+func TestNothingIsSentIfTheProjectsOwnRulesCannotBeApplied(t *testing.T) {
+	for name, rules := range map[string]string{".gitignore": "\xff\xfex\x00\n\x00", ".hgignore": "x\n"} {
+		if _, err := Take(t.Context(), newRepository(t, files{name: rules, "x": ""}), Filter{}); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s: %v", name, err)
+		}
+		s, err := Take(t.Context(), newRepository(t, files{"vendored/" + name: rules}), Filter{})
+		check.NoError(t, err)
+		check.NoError(t, s.Close())
+		check.Equal(t, "warnings about a nested "+name, len(s.Warnings), 1)
 	}
 }
 

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"context"
+	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -24,11 +25,8 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 	has := func(child string) bool {
 		return slices.ContainsFunc(children, func(c fs.DirEntry) bool { return c.Name() == child })
 	}
-	if has(ignoreFile) && isUTF16(filepath.Join(dir, ignoreFile)) {
-		l.warn("the ignore rules in %s are not applied, because git cannot read UTF-16: save the file as UTF-8", path.Join(name, ignoreFile))
-	}
-	if has(".hgignore") && !has(ignoreFile) {
-		l.warn("the ignore rules in %s are not applied: add a .gitignore file", path.Join(name, ".hgignore"))
+	if err := l.checkRules(name, has); err != nil {
+		return false, err
 	}
 	isRepository := has(GitDir) // A nested repository has its own rules.
 	if name == "." {
@@ -52,6 +50,25 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 		l.ignored[norm.NFC.String(path.Join(name, below))] = true
 	}
 	return true, err
+}
+
+// checkRules returns an error if the top directory has ignore rules that cannot be applied, because those usually
+// keep secrets out. Further down, such a file tends to be part of another project, and only causes a warning.
+func (l *lister) checkRules(name string, has func(child string) bool) error {
+	var problem string
+	switch {
+	case has(ignoreFile) && isUTF16(filepath.Join(l.top, name, ignoreFile)):
+		problem = path.Join(name, ignoreFile) + " are not applied, because git cannot read UTF-16: save the file as UTF-8"
+	case has(".hgignore") && !has(ignoreFile):
+		problem = path.Join(name, ".hgignore") + " are not applied: add a .gitignore file"
+	default:
+		return nil
+	}
+	if name == "." {
+		return errors.New("the ignore rules in " + problem)
+	}
+	l.warn("the ignore rules in %s", problem)
+	return nil
 }
 
 func (l *lister) isIgnored(name string) bool {

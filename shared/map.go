@@ -139,7 +139,7 @@ func (sm *Map) holders(key string) int {
 func (sm *Map) hasUnshared() bool {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
-	return sm.machine.HasUnshared()
+	return sm.machine.HasUnshared(sm.now())
 }
 
 // Get returns the entry for key from the local replica, and reports whether it exists. A closed map

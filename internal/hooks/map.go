@@ -6,6 +6,6 @@ type Map struct {
 	// for key. If it is zero, the entry is lost when its writer leaves.
 	Holders func(key string) int
 	// HasUnshared reports whether a write was made without another replica, and none has fetched it since.
-	// It can be called after Close.
+	// Bound and expired entries do not count. It can be called after Close.
 	HasUnshared func() bool
 }

@@ -112,6 +112,12 @@ func TestAMapWriteMustReachAFileOrAnotherReplica(t *testing.T) {
 	}{
 		"alone":    {func(_ *testing.T, ann, _ *client) { write(ann) }, errWritesLost},
 		"deletion": {func(_ *testing.T, ann, _ *client) { ann.ask("map.del", `"map":"m","key":"k"`, `"result"`) }, errWritesLost},
+		"bound":    {func(_ *testing.T, ann, _ *client) { ann.ask("map.set", `"map":"m","key":"k","bound":true`, `"result"`) }, nil},
+		"valid":    {func(_ *testing.T, ann, _ *client) { ann.ask("map.set", `"map":"m","key":"k","ttl":60`, `"result"`) }, errWritesLost},
+		"expired": {func(_ *testing.T, ann, _ *client) {
+			ann.ask("map.set", `"map":"m","key":"k","ttl":1`, `"result"`)
+			time.Sleep(time.Second)
+		}, nil},
 		"no write": {func(_ *testing.T, ann, _ *client) { join(ann) }, nil},
 		"file": {func(t *testing.T, ann, _ *client) {
 			ann.ask("map.keep", fmt.Sprintf(`"map":"m","file":%q`, filepath.Join(t.TempDir(), "m.map")), `"result":{}`)

@@ -35,7 +35,7 @@ type Machine struct {
 	err     error
 	fx      Effects
 
-	hasUnshared bool // see HasUnshared
+	unsharedUntil mono.Time // when the last of the entries of HasUnshared expires
 
 	key   curve.Key
 	rules Rules // nil without a roster

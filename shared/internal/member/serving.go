@@ -141,7 +141,7 @@ func (m *Machine) Served(q *Question, complete bool) {
 		p.serving--
 		if complete && !q.waited {
 			p.served = true
-			m.hasUnshared = false
+			m.unsharedUntil = 0
 		}
 		if complete && q.difference != nil {
 			p.sentFor = q.difference

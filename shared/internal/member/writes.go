@@ -30,7 +30,14 @@ func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration
 		return err
 	}
 	m.endOverdue(now, key) // The new stamp has to be greater.
-	return m.wroteOwn(now, m.content.Set(m.steady(now), key, value, ttl, bound))
+	wantedUntil := mono.Never
+	switch {
+	case bound: // It is meant to end with this member.
+		wantedUntil = now
+	case ttl > 0:
+		wantedUntil = now.Add(ttl)
+	}
+	return m.wroteOwn(now, wantedUntil, m.content.Set(m.steady(now), key, value, ttl, bound))
 }
 
 // Delete removes a value. The phase must be Open.
@@ -38,7 +45,7 @@ func (m *Machine) Delete(now mono.Time, key string) error {
 	if err := m.checkOwn(key); err != nil {
 		return err
 	}
-	return m.wroteOwn(now, m.content.Delete(m.steady(now), key))
+	return m.wroteOwn(now, mono.Never, m.content.Delete(m.steady(now), key))
 }
 
 // checkOwn returns an error if this member may not write a key.
@@ -97,16 +104,16 @@ func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (writte
 }
 
 // wroteOwn is like wrote, for a write of this member.
-func (m *Machine) wroteOwn(now mono.Time, err error) error {
+func (m *Machine) wroteOwn(now, wantedUntil mono.Time, err error) error {
 	if err == nil && !slices.ContainsFunc(m.order, func(p *member) bool { return p.responds }) {
-		m.hasUnshared = true
+		m.unsharedUntil = max(m.unsharedUntil, wantedUntil)
 	}
 	return m.wrote(now, err)
 }
 
 // HasUnshared reports whether this member has written an entry while it knew of no other replica, and no
-// member has synchronized with it since.
-func (m *Machine) HasUnshared() bool { return m.hasUnshared }
+// member has synchronized with it since. Bound and expired entries do not count.
+func (m *Machine) HasUnshared(now mono.Time) bool { return now < m.unsharedUntil }
 
 // wrote sends the entries of a write, and returns err.
 func (m *Machine) wrote(now mono.Time, err error) error {

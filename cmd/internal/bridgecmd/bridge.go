@@ -88,6 +88,9 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if c.hub != "" {
+		if err := c.refuseOpenHub(); err != nil {
+			return err
+		}
 		h, err := startHub(cmd.ErrOrStderr(), c.hub)
 		if err != nil {
 			return err
@@ -119,6 +122,16 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		watch(ctx, br, out, c.cfg.Site)
 		defer c.addRecipients(node)
 		return c.closeBridge(br)
+	})
+}
+
+// refuseOpenHub keeps a hub without a configuration file from opening a secure mesh's groups and services to everybody.
+func (c *command) refuseOpenHub() error {
+	if _, err := parseAddress(c.hub); err != nil || isConfigFile(c.hub) {
+		return nil //nolint:nilerr // startHub reports it
+	}
+	return c.flags.RefuseOpenServer(cli.OpenServer{
+		Address: c.hub, Risk: "use the groups and services that the sites share through this hub", Remedy: "Define its users in --hub FILE",
 	})
 }
 

@@ -46,7 +46,7 @@ func startHub(stderr io.Writer, at string) (*natsHub, error) {
 	h := &natsHub{stderr: stderr, hangups: make(chan os.Signal, 1)}
 	var opts *server.Options
 	var err error
-	if info, missing := os.Stat(at); missing == nil && !info.IsDir() {
+	if isConfigFile(at) {
 		h.file = at
 		opts, err = readConfig(at)
 	} else {
@@ -73,6 +73,11 @@ func startHub(stderr io.Writer, at string) (*natsHub, error) {
 	h.warnIfOpen(opts)
 	h.reloads.Go(h.reloadOnHangup)
 	return h, nil
+}
+
+func isConfigFile(at string) bool {
+	info, err := os.Stat(at)
+	return err == nil && !info.IsDir()
 }
 
 // InProcess returns an option that connects a client to the hub without a socket.

@@ -113,7 +113,11 @@ func (l *login) load(cmd *cobra.Command, urlHasUser, isOwnHub bool) error {
 			return &console.UsageError{Err: err}
 		}
 		if err != nil {
-			cmd.PrintErrf("zyre: ignoring %s\n", console.Escape(err.Error()))
+			note := ""
+			if l.requiresTLS && (part.file == &l.ca || part.file == &l.cert) {
+				note = " (TLS is still required)"
+			}
+			cmd.PrintErrf("zyre: ignoring %s%s\n", console.Escape(err.Error()), note)
 			part.file.path = ""
 			part.other.path = ""
 		}

@@ -29,7 +29,9 @@ Secure it with a roster:
 Or use a passphrase, and pass --secret-file mesh.secret to every command:
   zyre keygen --passphrase mesh.secret    # once; copy the file to each host
 %s
-If you trust this whole network, set ZYRE_INSECURE=true or pass --insecure.`
+` + trustAdvice
+
+const trustAdvice = "If you trust this whole network, set ZYRE_INSECURE=true or pass --insecure."
 
 // RefuseOpenMesh returns a usage error if a node on another host could join without having been given anything,
 // unless the user has accepted that with --insecure. risk says what such a node could do, as in "with
@@ -64,11 +66,13 @@ func (f *SecurityFlags) whyOpen() string {
 	case choice.dir != "":
 		return ""
 	case f.allow == zyre.AllowAny:
-		return Source(f.flags, "allow") + " accepts any key"
+		return Source(f.flags, "allow") + " accepts any key; remove that"
 	case f.allow != "" || f.secret != "":
 		return ""
 	case f.known != "":
 		return "--known alone accepts any new node"
+	case choice.notice != "":
+		return "it uses no roster (" + choice.notice + ")"
 	}
 	return "it has no roster, passphrase or keyring"
 }

@@ -93,6 +93,9 @@ func (f *SecurityFlags) RosterDir() (string, error) {
 		return "", console.Usagef("--roster is empty: pass a directory")
 	case DefaultRoster() == "":
 		return "", console.Usagef("this user has no configuration directory: pass --roster or set ZYRE_ROSTER")
+	case f.Use == RosterOnly && !rosterfile.Dir(DefaultRoster()).IsMember():
+		_, err := checkInvoker() // Without a roster, the command fails anyway, so it needs no notice.
+		return DefaultRoster(), err
 	}
 	return DefaultRoster(), nil
 }
@@ -129,6 +132,9 @@ func (f *SecurityFlags) chooseRoster() (rosterChoice, error) {
 	switch {
 	case dir == "" && wantsDefault:
 		notice, err := checkInvoker()
+		if err != nil {
+			err = console.Usagef("%w, or --roster= to use none", err)
+		}
 		return rosterChoice{notice: notice}, err
 	case dir == "":
 		return rosterChoice{}, nil

@@ -36,5 +36,5 @@ func checkInvoker() (notice string, _ error) {
 		return "", nil
 	}
 	return "", console.Usagef("%s has a roster, but sudo runs this command as a user without one, so it would be outside that mesh: "+
-		"pass --roster %s, or --roster= to use none", name, dir)
+		"pass --roster %s", name, dir)
 }

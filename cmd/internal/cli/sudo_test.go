@@ -39,6 +39,13 @@ func TestSudoDoesNotLeaveTheRosterOfItsUser(t *testing.T) {
 		})
 	}
 
+	for use, isRefused := range map[RosterUse]bool{RosterOnly: true, RosterNew: false} {
+		f := meshFlags(t, "")
+		f.security.Use = use
+		_, err := f.RosterDir()
+		check.Equal(t, "whether a command about the roster is refused", err != nil, isRefused)
+	}
+
 	check.NoError(t, roster.Init(DefaultRoster(), "root"))
 	defer os.RemoveAll(DefaultRoster())
 	if choice, err := meshFlags(t, "").security.chooseRoster(); choice.dir != DefaultRoster() {

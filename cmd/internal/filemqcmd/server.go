@@ -26,6 +26,7 @@ type filemqServer struct {
 	readOnly bool
 	quiet    time.Duration
 	keys     filemqKeys
+	insecure bool
 	limit    time.Duration
 	json     bool
 	logLevel string
@@ -43,7 +44,10 @@ Unless --read-only is set, the server records checksums and deletions in a
 .filemq subdirectory. The command runs until interrupted.
 
 Hidden files, symbolic links and zyre's own secrets, such as keys and roster
-directories, are left out. Other secrets, such as a TLS key, are sent.`,
+directories, are left out. Other secrets, such as a TLS key, are sent.
+
+A roster or passphrase does not protect this server. If you have one, it serves
+other hosts only with --cert and --allow, or with --insecure.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
@@ -61,10 +65,11 @@ directories, are left out. Other secrets, such as a TLS key, are sent.`,
 	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen")
 	cli.PathVar(fs, &f.keys.allow, "allow", "accept only clients whose public keys are in this "+
 		"`file` or directory, and disconnect them when their keys are removed; \"any\" accepts every key")
+	fs.BoolVar(&f.insecure, "insecure", false, "serve everybody on the network, even though you have a roster or passphrase")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
 	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
-	cli.BindVariables(cmd, "cert", "allow")
+	cli.BindVariables(cmd, "cert", "allow", "insecure")
 	return cmd
 }
 
@@ -91,6 +96,12 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 		return console.Usagef("--for %v: must not be negative", f.limit)
 	case f.quiet < 0:
 		return console.Usagef("--quiet %v: must not be negative", f.quiet)
+	}
+	if allowed == nil && !f.insecure {
+		server := cli.OpenServer{Address: cfg.Listen, Risk: "download these files", Remedy: "Pass --cert, and the keys of the clients with --allow"}
+		if err := server.Refuse(); err != nil {
+			return err
+		}
 	}
 	open := storeSet{log: log, secrets: cli.Secrets(cmd.Flags())}
 	for _, p := range f.publish {

@@ -78,6 +78,7 @@ const (
 	takesTrees    = "zyre receive trees --insecure --archive"
 	sendsTree     = "zyre publish out --insecure --archive --stay"
 	takesTheLease = `zyre lease hold l --wait 9s --voter "$(zyre peers --wait 500ms --json | sed -n '/@lease/s/.*"peer":"\([^"]*\)".*/\1/p')" -- true`
+	fetchesFiles  = "zyre filemq client --connect tcp://$USER_HOST:5670 --subscribe / --inbox fetched --idle 2s"
 	takesTheName  = "zyre publish out/new --name ann --stay"
 )
 
@@ -125,10 +126,7 @@ var daemons = []row{
 	{run: "receive in --overwrite", may: "join send-file store"},
 	{run: "receive in", may: "join send-file store", offers: sendsTree},
 	{run: "publish src --stay", may: "join", sees: "file", offers: takesTrees},
-	{
-		run: "filemq server --publish src:/", may: "use", sees: "file",
-		tries: "zyre filemq client --connect tcp://$USER_HOST:5670 --subscribe / --inbox fetched --idle 2s",
-	},
+	{run: "filemq server --publish src:/", may: "use", sees: "file", tries: fetchesFiles},
 	{
 		run: "filemq client --connect tcp://$STRANGER_HOST:5670 --subscribe / --inbox in", may: "send-file store displace",
 		offers: "mkdir served; cp out/* out/.hook served; zyre filemq server --publish served:/",
@@ -221,6 +219,12 @@ var secured = []row{
 	{run: "roster invite guest", prepare: newRoster, daemon: true, tries: "timeout 3 zyre roster join " + otherCode},
 	{run: "inventory --keep fleet.jsonl", prepare: newRoster, daemon: true},
 	{run: "inventory --keep fleet.jsonl --metrics :8080", prepare: newRoster, daemon: true, may: "scrape", sees: "member"},
+	{run: "filemq server --publish src:/files", prepare: newRoster, code: 2, prints: "(?s)stranger could.*--allow.*--insecure", offline: true},
+	{run: "filemq server --publish src:/ --bind tcp://127.0.0.1:5670", prepare: newRoster, daemon: true, prints: "server at", offline: true},
+	{run: "filemq server --publish src:/ --insecure", prepare: newRoster, daemon: true, may: "use", sees: "file", tries: fetchesFiles},
+	{run: "bridge --hub :4222 --secret-file private", code: 2, prints: "(?s)stranger could.*--hub FILE.*--insecure", offline: true},
+	{run: "bridge --hub 127.0.0.1:4222", prepare: newRoster, daemon: true, prints: "listening", offline: true},
+	{run: "bridge --hub :4222 --insecure", prepare: newRoster, daemon: true, may: "use"},
 	{run: "publish src --mirror --stay --secret-file private", daemon: true, offers: takesTrees + " --allow any"},
 	{run: "serve job --workspace jobs" + handler, prepare: newRoster, daemon: true, tries: runsJob},
 }

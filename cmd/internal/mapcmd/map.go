@@ -216,7 +216,7 @@ func newKeep() *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true}
 	c := &cobra.Command{
 		Use:   "keep MAP",
-		Short: "Run a persistent replica of a map",
+		Short: "Run a replica of a map, and store it in a file",
 		Args:  cli.Wants(1, 1, "MAP"),
 		Long: `Run a replica of a shared map, so that the map stays available when all other
 nodes are offline. With --file, the map also survives a restart. --flush batches
@@ -235,8 +235,8 @@ write itself.`,
 		if opts.FlushInterval < 0 {
 			return console.Usagef("--flush %v: must not be negative", opts.FlushInterval)
 		}
-		if opts.FlushInterval > 0 && opts.File == "" {
-			cmd.PrintErrln("zyre: --flush has no effect without --file: this map is kept only in memory")
+		if opts.File == "" {
+			cmd.PrintErrln("zyre: without --file, this map is kept only in memory")
 		}
 		opts.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -64,7 +65,11 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 	<-w.ended
 	switch {
 	case errors.Is(err, ErrNoCollector):
-		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait%s", w.wait, err, lookup.UnreachableHint(w.node, nil))
+		advice := "increase --wait"
+		if slices.ContainsFunc(hooks.Of(w.reporter).Progress().Collectors, func(c hooks.LogCollector) bool { return c.IsTail }) {
+			advice = `pass --require-store=false to accept "zyre log tail"`
+		}
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or %s%s", w.wait, err, advice, lookup.UnreachableHint(w.node, nil))
 	case err != nil:
 		return err
 	case w.isRefused:

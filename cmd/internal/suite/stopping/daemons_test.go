@@ -12,10 +12,11 @@ var (
 	// whispers only show that the daemon's node responds.
 	whispers = &feeder{method: "whisper", params: `"peer":"subject","wait":60`, flush: true, batch: 1, unconfirmed: true}
 
-	logLines = &feeder{script: "exec zyre log write --wait 60s -", batch: 300}
-	entries  = &feeder{script: `read -r item rest; exec zyre map set m "$item" v`, batch: 1}
-	files    = &feeder{script: `cd "$(mktemp -d "$TMPDIR/XXXXXX")"` + "\n" + writeFiles + "exec zyre publish --wait 60s item*", batch: 5, isPaced: true}
-	newFiles = &feeder{script: moveFiles, batch: 5, unconfirmed: true}
+	logLines  = &feeder{script: "exec zyre log write --wait 60s -", batch: 300}
+	tailLines = &feeder{script: "exec zyre log write --wait 60s --require-store=false -", batch: 300}
+	entries   = &feeder{script: `read -r item rest; exec zyre map set m "$item" v`, batch: 1}
+	files     = &feeder{script: `cd "$(mktemp -d "$TMPDIR/XXXXXX")"` + "\n" + writeFiles + "exec zyre publish --wait 60s item*", batch: 5, isPaced: true}
+	newFiles  = &feeder{script: moveFiles, batch: 5, unconfirmed: true}
 )
 
 // moveFiles lets each file appear complete. Otherwise, a busy machine may also deliver its empty version.
@@ -151,7 +152,7 @@ var daemons = []row{
 		name: "log collect", args: "log collect --db log.db", feed: logLines, kept: destination{script: "zyre log export --db log.db"},
 		twice: refused, once: `[ -z "$(zyre log export --db log.db | grep -o 'item[0-9]*x' | sort | uniq -d)" ]`,
 	},
-	{name: "log tail", args: "log tail", feed: logLines, kept: onStdout, product: true},
+	{name: "log tail", args: "log tail", feed: tailLines, kept: onStdout, product: true},
 	{name: "ping", args: "ping", feed: whispers, product: true},
 	{name: "top", args: "top --every 300ms", feed: whispers, product: true},
 

@@ -21,6 +21,7 @@ var pageRows = map[string]string{
 	"mount points":                   "mount points",
 	"log in SQLite":                  "SQLite log",
 	"spool":                          "spool",
+	"token of the log's page":        "page token",
 	"log in PostgreSQL":              "PostgreSQL log",
 	"letter box":                     "box, default box, publisher box, chat box",
 	"shared map":                     "map",
@@ -47,12 +48,13 @@ var pageRows = map[string]string{
 	"`publish.key`":               "publisher key",
 	"received files and their":    "senders, mirror receipts, chat receipts",
 	"chat history":                "chat history, chat archive, chat profile, chat identity",
-	"file journal, partial files": "file journal, partial file, member addresses",
+	"file journal, partial files": "file journal, partial file, member addresses, page token",
 }
 
 // otherNames maps the names on the page that are not part of a row's path to that row.
 var otherNames = map[string]string{
 	"publish-N.db": "publisher box", "NAME.lease": "voter", "NAME.lease.id": "voter ID", "FILE.lock": "lock", "plans": "fault plan",
+	"NAME-page.token": "page token", "log-page.token": "page token",
 }
 
 // notStored lists the names on the page that need no row.
@@ -69,6 +71,7 @@ var notStored = map[string]string{
 	"internal/talk/testdata/v1": "it is a sample in the repository",
 	"@GROUP/NAME":               "it is a received directory, named by the user",
 	"KEY/files":                 "it is a key in the fleet record",
+	"DIR//TAG":                  "it is a key in .publications-1",
 }
 
 var (

@@ -43,6 +43,10 @@ var storeRows = []*row{
 		name: "spool", scene: spoolScene, file: "d/log.db-spool", all: `line-8\b`, part: "line-5", upgrade: newerAfter("zyre log spool "),
 		consumed: true, policy: optional, except: results{truncated: skipsTheEnd, zeroTailed: skipsTheEnd, linked: warns, readOnly: stalls},
 	},
+	{
+		name: "page token", scene: tokenScene, file: "d/log.db-page.token", all: `token \w{16}`,
+		policy: derived, except: results{unreadable: warns, linked: warns, dangling: warns, readOnly: notApplicable("the log is in the same directory")},
+	},
 	boxRow("box", "d/box.db", " --box d/box.db"),
 	boxRow("default box", ".config/zyre/letters.db", ""),
 	{

@@ -33,6 +33,20 @@ var logScene = &scene{
 	},
 }
 
+var tokenScene = &scene{
+	write: func(s *session) {
+		s.run("mkdir d")
+		usePageToken(s)
+	},
+	use: usePageToken,
+}
+
+func usePageToken(s *session) {
+	s.start("log collect --db d/log.db --http 127.0.0.1:0 --json")
+	s.stop()
+	s.run("echo token $(cat d/log.db-page.token 2>/dev/null)")
+}
+
 // spoolScene has the files of a collector that was killed while it delayed eight lines.
 var spoolScene = &scene{
 	write: func(s *session) {

@@ -115,8 +115,9 @@ func TestAnInboxGivesGroupPermissionsToNoOtherGroup(t *testing.T) {
 	becomeTestUser(t,
 		ownedEntry{"tree", fs.ModeDir | 0o750, teamGroup}, ownedEntry{"tree/pay", 0o640, teamGroup},
 		ownedEntry{"tree/own", 0o640, primaryGroup},
-		ownedEntry{"tree/staff", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/staff/file", 0o600, primaryGroup},
-		ownedEntry{"tree/foreign", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/foreign/file", 0o600, primaryGroup},
+		ownedEntry{"tree/staff", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/staff/file", 0o666, primaryGroup},
+		ownedEntry{"tree/foreign", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/foreign/file", 0o666, primaryGroup},
+		ownedEntry{"tree/staff/team", 0o660, teamGroup},
 		ownedEntry{"plain", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"plain/tree", fs.ModeDir | 0o755, primaryGroup},
 		ownedEntry{"plain/tree/staff", setgidDir | 0o775, staffGroup}, ownedEntry{"plain/tree/foreign", setgidDir | 0o775, foreignGroup},
 	)
@@ -131,7 +132,8 @@ func TestAnInboxGivesGroupPermissionsToNoOtherGroup(t *testing.T) {
 	}
 	publish("--expect", "a", "--expect", "b")
 	publish("--to", "b") // repeats the modes
-	awaitAccess(t, "plain/tree", ownedEntry{"staff/file", 0o664, staffGroup}, ownedEntry{"foreign/file", 0o664, foreignGroup})
+	awaitAccess(t, "plain/tree", ownedEntry{"staff/file", 0o664, staffGroup}, ownedEntry{"foreign/file", 0o664, foreignGroup},
+		ownedEntry{"staff/team", 0o600, staffGroup})
 	awaitAccess(t, "preserving/tree",
 		ownedEntry{".", fs.ModeDir | 0o700, primaryGroup}, ownedEntry{"pay", 0o600, primaryGroup}, ownedEntry{"own", 0o640, primaryGroup})
 

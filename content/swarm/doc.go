@@ -19,7 +19,7 @@
 // If the data from other peers almost stops, the receiver asks the publisher for a second copy of
 // one piece, and asks for more as long as these copies arrive much faster than the other pieces.
 // The publisher redirects that request if the piece already has two holders. Holders with the same
-// key, or the same address in an open mesh, count as one, unless the receiver shares it. If pieces
+// key, or the same address in an unencrypted mesh, count as one, unless the receiver shares it. If pieces
 // are still late 150 s after the first such redirect, the receiver requests its copies
 // unconditionally, so it can always fall back to the publisher.
 //

@@ -17,8 +17,8 @@ func New() *cobra.Command {
 		Short: "Create a secure mesh, invite devices and set permissions",
 		Long: `Manage the roster: the signed list of a mesh's members and access rules. One
 host creates the mesh and owns the roster, and the members forward its changes
-to each other. After you run init or join on a host, zyre commands there encrypt
-their traffic and connect only to members.`,
+to each other. After you run init or join on a host, the commands there that
+join a mesh encrypt their traffic and connect only to members.`,
 		Example: `  zyre roster init office               # on your host
   zyre roster invite gw --role gateway  # same host: prints a code and waits
   zyre roster join CODE                 # on the new device

@@ -20,7 +20,8 @@ import (
 
 const receiveHelp = `Receive the files that peers publish into DIR, or into DIR/@GROUP for a --group.
 A file appears when it is complete and verified. Its publisher can replace or
-delete it. Without security, any peer can do so once the publisher has left.
+delete it. Without security, so can another publisher that passes --force, or
+any other if you pass --overwrite, --from or COMMAND.
 
 Your own files and modified copies are protected. With --overwrite, publishers
 can replace or delete modified copies without a backup, and a mirror can move

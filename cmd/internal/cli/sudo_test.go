@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"os"
+	"os/user"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -16,7 +17,11 @@ import (
 func sudoFrom(t *testing.T) string {
 	t.Helper()
 	home := t.TempDir()
-	t.Setenv("SUDO_USER", "ann")
+	name := "ann"
+	if me, err := user.Current(); err == nil { // SUDO_HOME must win over the home of a user who exists.
+		name = me.Username
+	}
+	t.Setenv("SUDO_USER", name)
 	t.Setenv("SUDO_HOME", home)
 	return filepath.Join(configIn(home), "zyre", "roster")
 }
@@ -24,7 +29,7 @@ func sudoFrom(t *testing.T) string {
 func TestSudoDoesNotLeaveTheRosterOfItsUser(t *testing.T) {
 	dir := sudoFrom(t)
 	_, err := meshFlags(t, "").security.Security()
-	check.NoError(t, err) // ann has no roster yet
+	check.NoError(t, err) // that user has no roster yet
 	check.NoError(t, roster.Init(dir, "ann"))
 
 	for line, isRefused := range map[string]bool{
@@ -51,6 +56,9 @@ func TestSudoDoesNotLeaveTheRosterOfItsUser(t *testing.T) {
 	if choice, err := meshFlags(t, "").security.chooseRoster(); choice.dir != DefaultRoster() {
 		t.Errorf("a target user with a roster gets %+v, %v", choice, err)
 	}
+	f := meshFlags(t, "")
+	f.security.Use = RosterOnly
+	check.Equal(t, "the roster that such a user manages", check.Must(f.RosterDir()), DefaultRoster())
 }
 
 func TestSudoReportsAHomeThatItCannotRead(t *testing.T) {
@@ -63,7 +71,7 @@ func TestSudoReportsAHomeThatItCannotRead(t *testing.T) {
 	f := meshFlags(t, "")
 	var stderr bytes.Buffer
 	f.security.cmd.SetErr(&stderr)
-	if _, err := f.security.Security(); err != nil || !strings.Contains(stderr.String(), "whether ann has a roster") {
+	if _, err := f.security.Security(); err != nil || !strings.Contains(stderr.String(), "whether "+os.Getenv("SUDO_USER")+" has a roster") {
 		t.Errorf("got %v, and the output %q", err, &stderr)
 	}
 }

@@ -51,7 +51,7 @@ func (c *Content) look() hooks.Outbox {
 		view.ConnectTime = max(view.ConnectTime, leaves.ConnectTime(p.RTT))
 		view.Peers = append(view.Peers, verdict.Peer{
 			Identity: verdict.Identity{ID: p.ID, Key: key}, Name: cmp.Or(c.memberName(key), p.Name), Groups: p.Groups,
-			IsReceiver: !c.opt.Unlisted && fetchesAll(&p),
+			IsReceiver: !c.opt.Unlisted && fetchesAll(&p), Inbox: p.Headers[naming.InboxHeader],
 		})
 	}
 	c.results.with(func(t *verdict.Table) { t.Look(time.Now(), view) })

@@ -32,6 +32,9 @@ const (
 	SelectiveHeader = "X-SELECTIVE"
 )
 
+// InboxHeader is set by "zyre receive". Its value identifies the inbox, and stays the same across restarts.
+const InboxHeader = "X-INBOX"
+
 // MirrorHeader is set by "zyre publish --mirror". Its value identifies the host.
 const MirrorHeader = "X-MIRROR"
 

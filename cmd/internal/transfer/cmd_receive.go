@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -95,7 +96,7 @@ func NewReceive() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			flags.ExtraHeaders = map[string]string{rollout.Header: part, naming.InboxHeader: PathTag(r.Dir)}
 			flags.ExtraGroups = receiverGroups(&keeps, ask)
 			if bounds.IsSelective() {
 				flags.ExtraHeaders[SelectiveHeader] = "1"

@@ -5,7 +5,8 @@ import "time"
 // Peer is a connected node.
 type Peer struct {
 	Identity
-	Name string
+	Name  string
+	Inbox string // the value of naming.InboxHeader
 	// IsReceiver means that it has announced an inbox that accepts every sender. Others may subscribe too.
 	IsReceiver bool
 	Groups     []string
@@ -42,6 +43,9 @@ func (t *Table) Look(now time.Time, view View) {
 		}
 		invited[p.Identity] = since
 		t.SetName(p.Identity, p.Name)
+		if r := t.rows[rowID{Identity: p.Identity}]; r != nil {
+			r.inbox = p.Inbox
+		}
 	}
 	if receivers > t.mesh.mostReceivers {
 		t.mesh.mostReceivers = receivers

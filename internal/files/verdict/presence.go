@@ -47,8 +47,10 @@ type subscription struct {
 // presence is the part of a row that tracks the receiver's connections.
 type presence struct {
 	id     rowID
-	name   string  // for people, and to recognize a restart
-	conns  []*conn // the open ones, unless they were replaced
+	name   string     // for people, and to recognize a restart
+	inbox  string     // Peer.Inbox, to recognize the restart of a node without a fixed name
+	addr   netip.Addr // the remote address of its first connection
+	conns  []*conn    // the open ones, unless they were replaced
 	groups map[string]subscription
 
 	// These are values of Table.serial.
@@ -79,7 +81,7 @@ func (t *Table) rowOf(fact *Fact) *row {
 	r := t.rows[id]
 	if r == nil {
 		r = &row{pages: map[int]*[pageSize]cell{}, attempts: map[*file]attempt{}, reasons: map[*file]string{}}
-		r.presence = presence{id: id, groups: map[string]subscription{}, joined: t.serial}
+		r.presence = presence{id: id, addr: fact.Remote.Addr(), groups: map[string]subscription{}, joined: t.serial}
 		if id.ID.IsZero() {
 			r.name = fact.Remote.Addr().String()
 		}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -78,7 +79,8 @@ func (t *Table) Summarize(now time.Time, w *Wait) Verdict {
 			v.HasBegun = true
 			isRejected[f.name.Name] = isRejected[f.name.Name] || a.state == Failed || a.state == Declined
 		}
-		hasRestarted := len(r.conns) == 0 && r.name != "" && newest[r.namesake()] > max(r.heard, r.joined)
+		hasSuccessor := func(n namesake) bool { return newest[n] > max(r.heard, r.joined) }
+		hasRestarted := len(r.conns) == 0 && slices.ContainsFunc(r.namesakes(), hasSuccessor)
 		wasReported := r.reported != 0 && r.reported < w.serial
 		if !hasRestarted && !wasReported {
 			t.addShortfall(now, w, r, &v)
@@ -126,19 +128,31 @@ func (n Name) compare(other Name) int {
 	return cmp.Or(cmp.Compare(n.Name, other.Name), cmp.Compare(n.Group, other.Group))
 }
 
-// namesake is what a receiver keeps when it restarts.
+// namesake is what a receiver keeps when it restarts: its key, and either its name or its inbox.
 type namesake struct {
-	name string
-	key  curve.Key
+	key   curve.Key
+	name  string
+	inbox string
+	addr  netip.Addr // with inbox, because the clones of a disk image have the same one
 }
 
-func (r *row) namesake() namesake { return namesake{r.name, r.id.Key} }
+func (r *row) namesakes() (all []namesake) {
+	if r.name != "" {
+		all = append(all, namesake{key: r.id.Key, name: r.name})
+	}
+	if r.inbox != "" {
+		all = append(all, namesake{key: r.id.Key, inbox: r.inbox, addr: r.addr})
+	}
+	return all
+}
 
 // newestNamesakes returns the latest presence.joined of each namesake.
 func (t *Table) newestNamesakes() map[namesake]uint64 {
 	newest := map[namesake]uint64{}
 	for _, r := range t.rows { // in any order
-		newest[r.namesake()] = max(newest[r.namesake()], r.joined)
+		for _, n := range r.namesakes() {
+			newest[n] = max(newest[n], r.joined)
+		}
 	}
 	return newest
 }

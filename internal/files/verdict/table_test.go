@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -105,6 +106,27 @@ func TestReceiversThatLeaveHalfway(t *testing.T) {
 	s.join(3, Peer{Identity: Identity{ID: zre.ID{3}}, Name: "bob"})
 	s.both(3, Listed)
 	s.expect("sent 0, had 4; ann left without confirming b")
+}
+
+func TestAReceiverWithoutAFixedNameRestarts(t *testing.T) {
+	for _, c := range []struct {
+		inbox, remote string
+		shortfalls    int
+	}{{"in", "10.0.0.1:2", 0}, {"other", "10.0.0.1:2", 1}, {"in", "10.0.0.2:2", 1}} {
+		s := newScene(t)
+		s.both(1, Listed)
+		s.both(2, Listed)
+		join := func(link byte, inbox, remote string) {
+			p := Peer{Identity: Identity{ID: zre.ID{link}}, Name: fmt.Sprint(link), Inbox: inbox}
+			s.Note(s.now, &Fact{Kind: Subscribed, Conn: Conn{Link: uint64(link)}, Client: p.ID.String(), Remote: netip.MustParseAddrPort(remote)})
+			s.Look(s.now, View{Peers: []Peer{p}})
+		}
+		join(3, "in", "10.0.0.1:1")
+		s.note(3, "a", 1, Offered, Closed)
+		join(4, c.inbox, c.remote)
+		s.both(4, Listed)
+		check.Equal(t, c.inbox+" at "+c.remote, len(s.Summarize(s.now, &s.wait).Shortfalls), c.shortfalls)
+	}
 }
 
 func TestAPeerGetsTimeToReconnect(t *testing.T) {

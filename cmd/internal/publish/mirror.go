@@ -41,7 +41,7 @@ func (p *Job) addTree(source, name string) error {
 		return console.Usagef("two directories would be mirrored as %q: publish one of them separately, with --as", name)
 	}
 	dir := transfer.MirrorSource{Dir: source, Exclude: p.Exclude.Below(source), Skips: p.Secrets.IsSecret, Mounts: p.sources.mounts}
-	p.trees = append(p.trees, &mirrorTree{dir, name, sourceTag(p.absolute(source))})
+	p.trees = append(p.trees, &mirrorTree{dir, name, sourceTags(source)})
 	return transfer.CheckMirrorSource(source)
 }
 
@@ -144,7 +144,7 @@ func (p *Job) mirrorFailure() error {
 	case p.mirrored == 0:
 		return errors.New("no receiver has confirmed the deletions: see the warnings for the reason")
 	case p.hasUnmirroredReceiver():
-		return errors.New("a receiver has not confirmed the deletions: see the warnings for the reason")
+		return errors.New("a receiver has not confirmed the deletions: " + selectionAdvice)
 	}
 	return nil
 }

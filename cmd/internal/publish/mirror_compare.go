@@ -32,7 +32,7 @@ var retryBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 30 * time.S
 type mirrorTree struct {
 	transfer.MirrorSource
 	name string // at the receivers
-	tag  string // see sourceTag
+	tags string // see sourceTags
 }
 
 // A comparison is the result of comparing one receiver's copies with the source.
@@ -131,7 +131,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 }
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
-	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tag, m.disks())
+	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tags, m.disks())
 	isListed := map[string]bool{}
 	if invitation == mirror.Compares {
 		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})

@@ -3,24 +3,21 @@ package publish
 import (
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/files/mirror"
 )
 
 // Two directories with one name, such as work/docs and home/docs, have the same copy. A receiver therefore remembers
 // the source of each copy. That alone proves nothing, because a source may have been moved or restored elsewhere.
 
-// sourceTag returns the tag of a directory on this machine. Its ID tells apart machines with the same host name.
-func sourceTag(dir string) string {
-	host, _ := os.Hostname()
-	machine, _ := os.ReadFile("/etc/machine-id") // Only Linux has one.
-	return mirror.Tag(strings.Join([]string{host, string(machine), disk.ResolveExisting(dir)}, "\x00"))
+// sourceTags returns the rollout.MirrorRequest.Source of a directory. It stays the same source if it is reached by
+// another path, or if a link in its path, such as "current", has moved on.
+func sourceTags(dir string) string {
+	return transfer.PathTag(dir) + " " + transfer.PathTag(disk.ResolveExisting(dir))
 }
 
 // checkSources returns why a receiver must not get this run, or "". It examines all trees before any is changed.
@@ -30,7 +27,7 @@ func (m *mirrorRun) checkSources(peer engine.Identity, groups []string) (refusal
 	}
 	for _, group := range groups {
 		for _, tree := range m.job.trees {
-			list, err := m.client.ListForeignCopies(m.ctx, peer, engine.File{Group: group, Name: tree.name}, tree.tag)
+			list, err := m.client.ListForeignCopies(m.ctx, peer, engine.File{Group: group, Name: tree.name}, tree.tags)
 			if err != nil {
 				return "", err
 			}

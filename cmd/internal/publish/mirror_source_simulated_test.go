@@ -90,3 +90,37 @@ func TestAStandingMirrorOverridesNoRefusal(t *testing.T) {
 		nas.wantTree(t, "a=x z=x")
 	})
 }
+
+func TestAMirrorFollowsALinkThatHasMovedOn(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		nas := s.start("nas", "receive DIR --archive")
+		for _, release := range []string{"1", "2"} {
+			s.write("../"+release+"/app"+release, "x")
+			s.link(".", release)
+			s.start("p"+release, "publish SRC --mirror").wantExit(t, 0)
+		}
+		s.remove("app2")
+		s.write("app3", "x")
+		s.start("resolved", "publish SRC/../2 --as run --mirror").wantExit(t, 0)
+		nas.wantTree(t, "app3=x")
+	})
+}
+
+func TestAMirrorDoesNotClaimItsSiblings(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		nas := s.start("nas", "receive DIR --archive")
+		s.useSource("monday")
+		s.start("first", "publish SRC --mirror --as run/b").wantExit(t, 0)
+		nas.Stop()
+		check.NoError(t, os.Remove(filepath.Join(*nas.dir.Load(), ".publications-1"))) // Release 0.9.0 records no sources.
+		nas.Start()
+
+		s.useSource("x")
+		s.start("sibling", "publish SRC --mirror --as run/a").wantExit(t, 0)
+		s.useSource("z")
+		s.start("parent", "publish SRC --mirror").wantExit(t, 1, "comes from another directory")
+		s.useSource("tuesday")
+		s.start("second", "publish SRC --mirror --as run/b").wantExit(t, 0)
+		nas.wantTree(t, "a/x=x b/tuesday=x")
+	})
+}

@@ -58,14 +58,16 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	return nil
 }
 
+// selectionAdvice ends the error of a run that has failed at only some receivers.
+const selectionAdvice = "see the warnings for the reason; to require only certain receivers, select them with --expect, --role or --to"
+
 // shortfall returns an error if a receiver lacks files that it has not declined, as Content.Flush does.
 func (p *Job) shortfall(v *verdict.Verdict) error {
 	n := len(v.Shortfalls) + v.Forgotten + len(p.absentReceivers(p.node))
 	if n == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s did not get everything: see the warnings for the reason; to require only certain receivers, "+
-		"select them with --expect, --role or --to", console.Count(n, "receiver"))
+	return fmt.Errorf("%s did not get everything: %s", console.Count(n, "receiver"), selectionAdvice)
 }
 
 // failure returns an error if a file has reached no receiver in any of the groups.

@@ -39,6 +39,7 @@ func IsForbidden(failure *service.Failure) bool { return failure.Code == codeFor
 
 // The limits of a mirror's messages, in bytes.
 const (
+	maxSource     = 2*mirror.TagSize + 1
 	maxDisks      = 16 << 10 // a receiver keeps them while the publisher is connected
 	copiesPerPart = 64 << 10
 	maxCopies     = 128 << 20 // the list of one tree
@@ -53,8 +54,8 @@ type MirrorRequest struct {
 	Disks json.RawMessage `json:"disks,omitempty"` // a mirror.Disks
 	mirror.Change
 
-	// Source is the mirror.Tag of the directory and its machine. A request for the list makes it the source of the
-	// copy, unless it IsTrial. Releases up to 0.9.0 ignore both.
+	// Source contains up to two mirror.Tags of the directory and its machine, separated by a space. A request for the
+	// list makes it the source of the copy, unless it IsTrial. Releases up to 0.9.0 ignore both.
 	Source  string `json:"source,omitempty"`
 	IsTrial bool   `json:"trial,omitempty"`
 
@@ -89,7 +90,7 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 		sender = caller.Headers[naming.MirrorHeader]
 	}
 	switch {
-	case len(req.Source) > mirror.TagSize:
+	case len(req.Source) > maxSource:
 		return nil, service.Fail(codeMalformed, "malformed tag of the source")
 	case req.Disks != nil:
 		if !req.IsTrial {

@@ -62,8 +62,9 @@ type Record struct {
 	Refusal Refusal `json:"refusal,omitzero"`
 	// Runs is only in the record of Queue.BeginRun.
 	Runs string `json:"runs,omitempty"`
-	// Directory is only in the records of Queue.NoteMirror.
+	// Directory is only in the records of Queue.NoteMirror. IsImplied means that only a subdirectory is its mirror.
 	Directory string `json:"directory,omitempty"`
+	IsImplied bool   `json:"implied,omitempty"`
 }
 
 // Key returns the path, which identifies the records that replace each other.

@@ -1,6 +1,9 @@
 package engine
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // mirrorPath returns the path of the record of a sender's mirror in a directory. No file can have that path.
 func mirrorPath(dir, sender string) string { return dir + "//" + Tag(sender) }
@@ -8,30 +11,33 @@ func mirrorPath(dir, sender string) string { return dir + "//" + Tag(sender) }
 // parentOf returns the directory of a path in the inbox, or "" for a top-level one.
 func parentOf(path string) string { return path[:max(strings.LastIndexByte(path, '/'), 0)] }
 
-// NoteMirror records the tag of the source that a sender mirrors as top. It is empty if that is unknown.
+// NoteMirror records the source that a sender mirrors as top: its tags, separated by spaces, or "" if it is unknown.
 func (e *Queue) NoteMirror(top File, sender, source string) {
 	dir := e.inbox.Path(top)
-	e.setMirror(mirrorPath(dir, sender), source)
+	e.setMirror(mirrorPath(dir, sender), source, false)
 	// A first mirror of a parent would delete these copies too.
 	for dir = parentOf(dir); dir != "" && source != ""; dir = parentOf(dir) {
 		if _, isKnown := e.records[mirrorPath(dir, sender)]; !isKnown {
-			e.setMirror(mirrorPath(dir, sender), source)
+			e.setMirror(mirrorPath(dir, sender), source, true)
 		}
 	}
 }
 
-func (e *Queue) setMirror(path, source string) {
+func (e *Queue) setMirror(path, source string, isImplied bool) {
 	if _, isKnown := e.records[path]; isKnown || source != "" {
 		e.markAbsent(path) // which limits their number
-		e.setRecord(Record{Path: path, SHA256: NoContent, Directory: source})
+		e.setRecord(Record{Path: path, SHA256: NoContent, Directory: source, IsImplied: isImplied})
 	}
 }
 
 // HasOtherMirror reports whether the sender's copies in top are known to come from another source.
 func (e *Queue) HasOtherMirror(top File, sender, source string) bool {
-	for dir := e.inbox.Path(top); dir != ""; dir = parentOf(dir) {
-		if r, isKnown := e.records[mirrorPath(dir, sender)]; isKnown {
-			return r.Directory != "" && r.Directory != source
+	own := e.inbox.Path(top)
+	isSource := func(tag string) bool { return slices.Contains(strings.Fields(source), tag) }
+	for dir := own; dir != ""; dir = parentOf(dir) {
+		// The implied record of a parent may come from a sibling of top.
+		if r, isKnown := e.records[mirrorPath(dir, sender)]; isKnown && (dir == own || !r.IsImplied) {
+			return r.Directory != "" && !slices.ContainsFunc(strings.Fields(r.Directory), isSource)
 		}
 	}
 	return false

@@ -126,12 +126,16 @@ func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
 }
 
 func (b *inbox) isConsumed(ctx context.Context, r fileguard.Receipt) bool {
+	return b.isInstalled(ctx, r) && b.senders.Missing(r.Name)
+}
+
+func (b *inbox) isInstalled(ctx context.Context, r fileguard.Receipt) bool {
 	c := b.rights.c
 	if !b.isGated() || c.awaitGate(ctx) != nil {
 		return false
 	}
 	isInstalled, _ := c.gate.outcome(receiptOf(r).File)
-	return isInstalled && b.senders.Missing(r.Name)
+	return isInstalled
 }
 
 // isDelivered is like has, but also accepts a file that was consumed. The inbox must be that of an offer.

@@ -270,6 +270,9 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
+			return filemq.SHA256{}, err
+		}
 		isLocal := !isFree && b.mayMoveAside(is.Path)
 		present, err := b.lastCheck(ctx, is.Path, next, isFree || isLocal)
 		if err = cmp.Or(permission(), err); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/sourcedirs"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -155,12 +156,20 @@ func (d *publishedDirs) noteSource(name string, isCopy bool) {
 	}
 }
 
+// noteVersion records where a file in a published directory leads. A link that is published by itself stands for its
+// target, whose directories count as little as those of any other such file.
+func (d *publishedDirs) noteVersion(name, file string) {
+	if _, inDir := d.get().modes[path.Dir(name)]; inDir {
+		d.outbox.NoteTarget(name, file, file)
+	}
+}
+
 // ownModes returns the modes to announce for a file, without those of its directories.
 func (d *publishedDirs) ownModes(e *filemq.Entry) string {
 	if _, isCopy := d.copies.Load(e.Path); isCopy {
 		return ""
 	}
-	return e.Modes
+	return d.outbox.FileModes(e.Path, e.Modes)
 }
 
 // PreservesModes reports whether the inbox follows changes of modes, and creates empty directories.
@@ -169,11 +178,14 @@ func (b *inbox) PreservesModes() bool { return hooks.Of(&b.rights.c.opt).Preserv
 // SetModes creates an empty directory, or changes the modes of a file that the sender has delivered.
 func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	name, err := b.name(e.Path)
-	if err != nil || !b.PreservesModes() {
+	if err != nil {
 		return err
 	}
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)
+	if !b.PreservesModes() {
+		return b.limitCopy(ctx, e)
+	}
 	if err := b.adoptAnnounced(ctx, name, e.SHA256); err != nil {
 		return err
 	}
@@ -199,6 +211,17 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return errtext.New(refusal.Error(), err, refusal)
 	}
 	return err
+}
+
+// limitCopy restricts the sender's copy of a file that has become private. It leaves the mode of an installed file
+// to its command, which would not run again to repair it.
+func (b *inbox) limitCopy(ctx context.Context, e filemq.Entry) error {
+	r := b.senders.Get(e.Path)
+	isCopy := b.owns(e.Path) && r.Covers(e.SHA256) && !b.senders.SharesMetadata(e.Path)
+	if !framing.IsPrivateFile(e.Modes) || !isCopy || b.rights.check(e.Path) != nil || b.isInstalled(ctx, r) {
+		return nil
+	}
+	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
 }
 
 // setParentModes changes the modes of the directories of a file that is not the sender's, if the sender has

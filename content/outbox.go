@@ -44,7 +44,10 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 		hooks.Of(&cfg).KeepsLink = func(name, target string) bool { return keeps(nameOf(name).Name, target) }
 	}
 	if admit := hooks.Of(&c.opt).Admit; admit != nil {
-		hooks.Of(&cfg).Admit = func(name, path string, info fs.FileInfo) error { return admit(nameOf(name).Name, path, info) }
+		hooks.Of(&cfg).Admit = func(name, path string, info fs.FileInfo) error {
+			c.dirs.noteVersion(name, path)
+			return admit(nameOf(name).Name, path, info)
+		}
 	}
 	var err error
 	if cfg.Dir == "" {

@@ -195,6 +195,7 @@ func (k *inboxWriter) performKeep(op *engine.Keep) {
 
 // modeKeeper is a Store that can follow changes of Entry.Modes, and create empty directories.
 type modeKeeper interface {
+	// PreservesModes reports whether SetModes is for all entries, and not only for private files.
 	PreservesModes() bool
 	// SetModes creates an empty directory, or applies the modes to a file if it has that content.
 	SetModes(ctx context.Context, e Entry) error

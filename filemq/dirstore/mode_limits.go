@@ -69,35 +69,56 @@ func (s *Store) newDirMode(dir string, source disk.Access) fs.FileMode {
 	return source.ModeFor(group) | ownerDirBits
 }
 
-// followDirModes applies modes to dir and its parents, before a file arrives in it. The caller must hold names.
-func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Access) error {
+// noLimit is the access of a directory that everyone may enter.
+var noLimit = disk.Access{Mode: fs.ModePerm, Group: disk.AnyGroup}
+
+// followDirModes applies modes to dir and its parents, before a file arrives in it. A store that does not preserve
+// modes changes only the directories that it has created for this sender. If another one is more open than its source,
+// the entries in it are closed instead, so the file must be disk.Access.Behind limit. The caller must hold names.
+func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Access) (limit disk.Access, err error) {
 	if s.preservesModes() {
-		return s.setDirModes(ctx, dir, modes)
+		return noLimit, s.setDirModes(ctx, dir, modes)
 	}
-	for i := 0; i < len(modes) && dir != "."; i++ {
-		if err := s.limitDir(dir, modes[i]); err != nil {
-			return err
-		}
-		dir = path.Dir(dir)
+	if len(modes) == 0 {
+		return noLimit, nil
 	}
-	return nil
+	above, err := s.followDirModes(ctx, path.Dir(dir), modes[1:]) // The store's directory stands for all beyond it.
+	source := modes[0].Behind(above)
+	const listAndEnter, enter = 0o055, 0o011
+	if err != nil || source.Mode&listAndEnter == listAndEnter {
+		return noLimit, err
+	}
+	info, err := s.files.lstat(dir)
+	if err != nil {
+		return noLimit, err
+	}
+	isOwn := s.ownedDirs != nil && s.ownerOf(dir) == disk.OwnerMode(ctx)
+	if isOwn && info.Mode()&fs.ModeSticky == 0 { // several users share a sticky one
+		s.limitDir(dir, info, source)
+	} else if info.Mode()&enter&^source.ModeFor(disk.AccessOf(info).Group) != 0 {
+		return source, nil
+	}
+	return noLimit, nil
 }
 
 // limitDir closes a directory to those who cannot read its source. They may still enter it if the source allows
 // that. The caller must hold names.
-func (s *Store) limitDir(dir string, source disk.Access) error {
-	const listAndEnter = 0o055
-	if source.Mode&listAndEnter == listAndEnter {
-		return nil
-	}
-	info, err := s.files.lstat(dir)
-	if err != nil || info.Mode()&fs.ModeSticky != 0 { // several users share a sticky one
-		return err
-	}
+func (s *Store) limitDir(dir string, info fs.FileInfo, source disk.Access) {
 	limited := disk.AccessOf(info)
 	allowed := source.ModeFor(limited.Group)
 	closed := unreadableClasses(allowed) | unreadableClasses(allowed<<2) // They cannot list it, or cannot enter it.
 	limited.Mode &^= closed &^ allowed
 	s.change(dir, info, disk.Copy{Source: limited})
-	return nil
+}
+
+// limitCopy closes an unchanged copy and its directories to those who cannot read their sources. The caller must
+// hold names.
+func (s *Store) limitCopy(ctx context.Context, name string, info fs.FileInfo, modes []disk.Access) error {
+	limit, err := s.followDirModes(ctx, path.Dir(name), modes[1:])
+	limited := disk.AccessOf(info)
+	limited.Mode &^= unreadableClasses(modes[0].Behind(limit).ModeFor(limited.Group))
+	if info.Mode().IsRegular() {
+		s.change(name, info, disk.Copy{Source: limited})
+	}
+	return err
 }

@@ -57,12 +57,29 @@ func TestAnUpdateShutsOutThoseWhoCannotReadItsSource(t *testing.T) {
 		{0o777 | fs.ModeSticky, 0o644, "700/600", "dtrwxrwxrwx", "-rw-------"},
 	} {
 		sub := fmt.Sprint("d", i)
-		write(t, dir, sub+"/f", "old")
+		deliverAs(t, s, "ann", sub+"/f", "")
 		hosttest.Chmod(t, filepath.Join(dir, sub, "f"), c.file)
 		hosttest.Chmod(t, filepath.Join(dir, sub), c.dir)
 		deliverAs(t, s, "ann", sub+"/f", withGroups(dir, c.modes))
 		hosttest.WantModes(t, dir, map[string]string{sub: c.wantDir, sub + "/f": c.wantFile})
 	}
+}
+
+func TestADirectoryOfSomeoneElseKeepsItsMode(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	s := open(t, quick(dir))
+	write(t, dir, "mine/old", "old")
+	deliverAs(t, s, "bob", "bobs/old", "755/644")
+	for name, modes := range map[string]string{
+		"mine/f": "700/644", "mine/sub/f": "700/755/644", "mine/team": "750:$OWN/644", "mine/known": "711/644", "bobs/f": "700/644",
+	} {
+		deliverAs(t, s, "ann", name, withGroups(dir, modes))
+	}
+	hosttest.WantModes(t, dir, map[string]string{
+		"mine": "drwxr-xr-x", "mine/f": "-rw-------", "mine/sub": "drwx------", "mine/team": "-rw-r-----", "mine/known": "-rw-r--r--",
+		"bobs": "drwxr-xr-x", "bobs/f": "-rw-------",
+	})
 }
 
 func TestAPrivateDirectoryIsPrivateFromItsCreation(t *testing.T) {

@@ -111,11 +111,12 @@ func (s *Store) fileRule(dir disk.Access, old fs.FileInfo, modes []disk.Access) 
 	return rule, err
 }
 
-// dirModes identifies a call of setDirModes, which the next file of a group usually need not repeat.
+// dirModes identifies a call of followDirModes, which the next file of a group usually need not repeat.
 type dirModes struct {
 	dir   fs.FileInfo // groupDir.info, which is new each time the directory is opened
 	owner string
 	modes []disk.Access
+	limit disk.Access // its result
 }
 
 func (m *dirModes) equals(other *dirModes) bool {
@@ -130,15 +131,18 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 	}
 	name := c.entry.Path
 	modes := disk.ParseModes(c.part.modes)
+	var err error
 	if len(modes) > 0 {
-		next := dirModes{dir.info, disk.OwnerMode(c.ctx), modes[1:]}
+		next := dirModes{dir: dir.info, owner: disk.OwnerMode(c.ctx), modes: modes[1:]}
 		if !next.equals(&g.lastModes) {
 			g.lastModes = dirModes{}
-			if err := s.followDirModes(c.ctx, dir.name, next.modes); err != nil {
+			next.limit, err = s.followDirModes(c.ctx, dir.name, next.modes)
+			if err != nil {
 				return err
 			}
 			g.lastModes = next
 		}
+		modes[0] = modes[0].Behind(g.lastModes.limit)
 	}
 	if c.part.target != "" {
 		return nil
@@ -147,7 +151,6 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 		old = nil // The mode of a link allows everything.
 	}
 	var rule disk.Copy
-	var err error
 	if len(modes) > 0 && !s.preservesModes() {
 		rule, err = s.limitedFileRule(disk.AccessOf(dir.info), old, modes[0])
 	} else {
@@ -261,7 +264,7 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.checkOpen(); err != nil {
 		return err
 	}
-	if disk.AreDirModes(e.Modes) && len(modes) > 0 {
+	if disk.AreDirModes(e.Modes) && len(modes) > 0 && s.preservesModes() {
 		return wrap(e.Path, s.makeEmptyDir(ctx, e.Path, modes))
 	}
 	r := s.index.get(e.Path)
@@ -270,6 +273,9 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 		(!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
 	if !isSame || !s.files.isFile(info.Mode()) {
 		return nil
+	}
+	if len(modes) > 0 && !s.preservesModes() {
+		return wrap(e.Path, s.limitCopy(ctx, e.Path, info, modes))
 	}
 	defer s.followTime(r, stampOf(info), e.ModTime)
 	if len(modes) == 0 {

@@ -17,9 +17,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// ownedDirsName is the file in which a store that preserves modes records for whom it has created
-// each directory. It is not flushed, because a lost record only keeps a directory from becoming more
-// accessible, from being removed, or from receiving hidden names and links.
+// ownedDirsName is the file in which a store records for whom it has created
+// each directory. It is not flushed, because a lost record only keeps a directory from following the mode
+// of its source, from being removed, or from receiving hidden names and links.
 const ownedDirsName = ownDir + "/directories"
 
 // maxEmptyDirs limits the directories that peers can create without sending a file.
@@ -28,9 +28,9 @@ const maxEmptyDirs = 10_000
 // emptyMark ends the name in the record of a directory that counts toward maxEmptyDirs.
 const emptyMark = "/"
 
-// loadOwnedDirs opens the records, if the store preserves modes.
+// loadOwnedDirs opens the records, unless the store is a source.
 func (s *Store) loadOwnedDirs() (err error) {
-	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
+	if hooks.Of(&s.cfg).AnnouncesModes && !s.preservesModes() {
 		return nil
 	}
 	_, statErr := s.files.lstat(ownedDirsName)
@@ -102,7 +102,7 @@ func (s *Store) makeDirs(ctx context.Context, name string, modes []disk.Access) 
 	return nil
 }
 
-// recordDir records for whom a directory is created, if the store preserves modes. The caller must hold names.
+// recordDir records for whom a directory is created. The caller must hold names.
 func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 	if s.ownedDirs == nil {
 		return nil
@@ -140,10 +140,10 @@ func (s *Store) moveDirs(from, to string) {
 // ownerOf returns for whom a directory was created, or "".
 func (s *Store) ownerOf(dir string) string { return s.recordOf(dir).owner() }
 
-// keepsDir reports whether a directory stays when a deletion leaves it empty. A store that records its
-// directories removes no others. The caller must hold names.
+// keepsDir reports whether a directory stays when a deletion leaves it empty. A store that preserves modes
+// removes only those that it has created. The caller must hold names.
 func (s *Store) keepsDir(dir string) bool {
-	if s.ownedDirs != nil && s.ownerOf(dir) == "" {
+	if s.preservesModes() && s.ownerOf(dir) == "" {
 		return true
 	}
 	keep := hooks.Of(&s.cfg).KeepDir
@@ -243,7 +243,7 @@ func (s *Store) checkDirRoom(dir string) error {
 
 // releaseDir implements hooks.Store.ReleaseDir.
 func (s *Store) releaseDir(ctx context.Context, dir string) error {
-	if s.ownedDirs == nil {
+	if !s.preservesModes() {
 		return nil
 	}
 	s.names.Lock()

@@ -55,7 +55,7 @@ type Store struct {
 	names     sync.Mutex
 	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
 
-	ownedDirs        *appendfile.Log[ownedDir] // nil unless modes are preserved; changed with names held
+	ownedDirs        *appendfile.Log[ownedDir] // nil in a source; changed with names held
 	emptyDirs        int                       // guarded by names; records in ownedDirs with emptyMark
 	probed           disk.Access               // guarded by names; zero until probeAccess has found it
 	hasWarnedOfChmod bool                      // guarded by names

@@ -107,7 +107,7 @@ func (c *Client) subscribeMsg(w *subscription, in *Prepared) wire.Msg {
 	m.Options.Add(optionModes, modesWithGroups)
 	w.preservesModes = in.Modes
 	if !in.Modes {
-		m.Options.Add(optionNoChmod, "1")
+		m.Options.Add(optionLimits, "1")
 	}
 	return m
 }

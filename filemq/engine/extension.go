@@ -21,7 +21,7 @@ const (
 	optionWhole  = "X-WHOLE"
 	optionModes  = "X-MODES"
 
-	optionNoChmod  = "X-NO-CHMOD"
+	optionLimits   = "X-LIMITS"
 	optionArchive  = "X-ARCHIVE"
 	optionMore     = "X-MORE"
 	optionChanging = "X-CHANGING"

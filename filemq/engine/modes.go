@@ -12,8 +12,8 @@ import (
 // has to be sent, because the client has the file or the entry is an empty directory, it gets a
 // CHEEZBURGER that also has the header "chmod". No other client gets either header.
 //
-// Every inbox needs the modes of a file that it stores, to keep a private one private. Unless it also
-// preserves them, the client adds X-NO-CHMOD, and ignores "chmod" from a server that does not know that option.
+// Every inbox needs modes to keep a private file private. Unless it also preserves them, the client adds X-LIMITS. It
+// then gets "chmod" only for private files, and ignores the others from a server that does not know that option.
 
 // maxModes limits the value of the header "modes", in bytes. A longer one is ignored.
 const maxModes = 1024
@@ -24,10 +24,15 @@ const modesWithGroups = "2"
 // applyModes notes which modes a subscription asks for.
 func (c *client) applyModes(m *wire.Msg) {
 	version, wantsModes := m.Options.Get(optionModes)
-	_, refusesChmods := m.Options.Get(optionNoChmod)
+	_, onlyLimits := m.Options.Get(optionLimits)
 	c.modes = wantsModes
-	c.chmods = wantsModes && !refusesChmods
+	c.chmods = wantsModes && !onlyLimits
 	c.groupIDs = string(version) == modesWithGroups
+}
+
+// getsChmod reports whether c wants the modes of an entry whose content it does not need.
+func (c *client) getsChmod(e *Entry) bool {
+	return c.chmods || (c.modes && framing.IsPrivateFile(e.Modes))
 }
 
 func (e *Entry) isDir() bool { return strings.HasSuffix(e.Modes, "/") }
@@ -48,7 +53,7 @@ func (c *client) headersOf(e *Entry) wire.Hash {
 // sendModes sends the modes of an entry without content, and reports whether c needs them.
 func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
 	hasNews := e.Modes != "" || c.archive // A file on Windows has only a time.
-	if !c.chmods || !hasNews || s.refuses(c, e) {
+	if !c.getsChmod(e) || !hasNews || s.refuses(c, e) {
 		return false
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
@@ -65,7 +70,7 @@ func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
 // advanceModes handles a line of the log that changes only modes, and reports whether it has sent them.
 func (s *Server) advanceModes(c *client, sub *sub, l *change, fx *Effects) bool {
 	_, isBelow := Below(l.file.entry.Path, sub.path)
-	isWanted := c.chmods && isBelow && !l.superseded()
+	isWanted := c.getsChmod(&l.file.entry) && isBelow && !l.superseded()
 	if isWanted && s.withholds(c, &Entry{}) {
 		// A receiver that reports gets its directories from the roll-out too, so they need not hold back the
 		// modes of the files that it has.
@@ -81,15 +86,17 @@ func (c *Client) receiveModes(m *wire.Msg, fx *Effects) bool {
 	if _, isModes := m.Headers.Get(headerChmod); !isModes {
 		return false
 	}
-	if !slices.ContainsFunc(c.subs, func(w *subscription) bool { return w.preservesModes }) {
+	entry := announced(&m.Headers)
+	isWanted := func(w *subscription) bool { return w.preservesModes || framing.IsPrivateFile(entry.Modes) }
+	if !slices.ContainsFunc(c.subs, isWanted) {
 		return true
 	}
 	w, name := c.inboxFor(m, fx)
-	if w == nil || !w.preservesModes {
+	if w == nil || !isWanted(w) {
 		return true
 	}
 	c.serial++
-	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: announced(&m.Headers), isModes: true}
+	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: entry, isModes: true}
 	a.entry.Path = name
 	c.ending[a.serial] = a
 	fx.Keeps = append(fx.Keeps, Keep{Op: KeepModes, Serial: a.serial, Sub: a.sub, Entry: a.entry})

@@ -219,7 +219,7 @@ func parseMessage(l *enginetest.Line) wire.Msg {
 	case "ICANHAZ-LIMITS":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionModes, modesWithGroups)
-		m.Options.Add(optionNoChmod, "1")
+		m.Options.Add(optionLimits, "1")
 	case "ICANHAZ-GROUPS":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionModes, modesWithGroups)

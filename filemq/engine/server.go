@@ -140,7 +140,7 @@ func (s *Server) withholdsFrom(now mono.Time, c *client, sub *sub, f *file) bool
 		return s.withholds(c, &f.entry)
 	}
 	maySend := sendgate.Of(&s.sendGate).MaySendModes
-	return maySend != nil && c.chmods && !f.entry.Deleted && !maySend(c.clientName, c.key, f.entry.Path, f.entry.SHA256.String())
+	return maySend != nil && c.getsChmod(&f.entry) && !f.entry.Deleted && !maySend(c.clientName, c.key, f.entry.Path, f.entry.SHA256.String())
 }
 
 func (s *Server) isCurrent(c *client, e *Entry) bool {

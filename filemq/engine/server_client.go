@@ -35,7 +35,7 @@ type client struct {
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
 	zstd      bool   // it accepts compressed chunks
 	modes     bool   // it gets the modes of the files that are sent
-	chmods    bool   // it also gets modes without content
+	chmods    bool   // it also gets all modes without content: see getsChmod
 	groupIDs  bool   // it accepts modes with group IDs
 	archive   bool   // it accepts links and hidden names
 	reports   bool   // it is asked for the result of each file

@@ -41,6 +41,20 @@ func (a Access) ModeFor(group int) fs.FileMode {
 // GroupOnlyBits returns the group permissions that others lack.
 func (a Access) GroupOnlyBits() fs.FileMode { return a.Mode & groupBits &^ (a.Mode << 3) }
 
+// Behind returns the access to an entry that can be reached only through dir. Group and others lose their
+// permissions if they cannot enter that.
+func (a Access) Behind(dir Access) Access {
+	const enter = 0o011
+	if dir.Mode&enter == enter {
+		return a
+	}
+	if a.Group == AnyGroup {
+		a.Group = dir.Group
+	}
+	a.Mode &^= (enter &^ dir.ModeFor(a.Group)) * 0o7
+	return a
+}
+
 // IsSetgid reports whether a directory passes its group on to new entries.
 func (a Access) IsSetgid() bool { return a.Mode&fs.ModeSetgid != 0 }
 

@@ -85,6 +85,17 @@ func (in *clientInbox) Create(ctx context.Context, want filemq.Entry) (filemq.Pa
 	return clientPartial{p, in}, nil
 }
 
+// PreservesModes reports that the inbox uses modes only to keep private files private.
+func (in *clientInbox) PreservesModes() bool { return false }
+
+// SetModes restricts a copy whose source has become private.
+func (in *clientInbox) SetModes(ctx context.Context, e filemq.Entry) error {
+	if !in.rule.Get(e.Path).Covers(e.SHA256) {
+		return nil
+	}
+	return hooks.Of(in.Store).SetModes(ctx, e)
+}
+
 // A clientPartial is a file that gets a receipt.
 type clientPartial struct {
 	filemq.Partial
@@ -95,8 +106,8 @@ type clientPartial struct {
 func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	rule := p.to.rule
 	got, err := rule.Commit(ctx, p.Partial, is, "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
-		if isFree {
-			return filemq.SHA256{}, nil
+		if err := rule.CheckSideFile(ctx, is.Path, next); err != nil || isFree {
+			return filemq.SHA256{}, err
 		}
 		return rule.MakeRoom(ctx, is.Path, next, p.to.log)
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -75,4 +76,13 @@ func TestAFilemqClientKeepsTheFilesOfItsUser(t *testing.T) {
 		check.Equal(t, name, string(check.Must(os.ReadFile(filepath.Join(dir, name)))), text)
 	}
 	check.Equal(t, "the number of files", len(check.Must(filepath.Glob(filepath.Join(dir, "[^.]*")))), len(want))
+}
+
+func TestAFilemqClientRefusesTheTokenOfAPage(t *testing.T) {
+	t.Parallel()
+	in := check.Must(openClientInbox(t.TempDir(), slog.New(slog.DiscardHandler)))
+	defer in.Close()
+	e := filemq.Entry{Path: "mesh.db-page.token", ModTime: time.Unix(1e9, 0)}
+	_, err := check.Must(in.Create(t.Context(), e)).Commit(t.Context(), e)
+	check.Equal(t, "it is refused", errors.Is(err, verdict.ErrFinal), true)
 }

@@ -1,7 +1,11 @@
 package filemqcmd
 
 import (
+	"cmp"
 	"context"
+	"io/fs"
+	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -22,11 +26,17 @@ type publishedDir struct {
 	outdate  context.CancelFunc // guarded by mu
 }
 
-func openPublishedDir(cfg dirstore.Config) (d *publishedDir, err error) {
+// openPublishedDir opens cfg.Dir, whose absolute path is top.
+func openPublishedDir(cfg dirstore.Config, top string) (d *publishedDir, err error) {
 	d = &publishedDir{dirs: sourcedirs.Dirs{Root: cfg.Dir}}
 	d.outdated, d.outdate = context.WithCancel(context.Background())
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = d.checkDir
+	admit := hooks.Of(&cfg).Admit
+	hooks.Of(&cfg).Admit = func(name, path string, info fs.FileInfo) error {
+		d.dirs.NoteTarget(name, filepath.Join(top, filepath.FromSlash(name)), path)
+		return admit(name, path, info)
+	}
 	d.Store, err = dirstore.Open(cfg)
 	return d, err
 }
@@ -70,7 +80,11 @@ func (m *mountedDir) Changes(ctx context.Context, after filemq.Revision) (filemq
 
 func (m *mountedDir) withParents(st filemq.State) filemq.State {
 	for i, e := range st.Entries {
-		st.Entries[i].Modes = disk.WithParentModes(e.Path, e.Modes, m.dirs.Get)
+		// The published directory itself is the first parent.
+		st.Entries[i].Modes = disk.WithParentModes("root/"+e.Path, m.dirs.FileModes(e.Path, e.Modes), func(dir string) (disk.Access, bool) {
+			_, name, _ := strings.Cut(dir, "/")
+			return m.dirs.Get(cmp.Or(name, "."))
+		})
 	}
 	return st
 }

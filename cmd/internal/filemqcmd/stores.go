@@ -105,7 +105,7 @@ func (f *storeSet) get(cfg dirstore.Config) (*publishedDir, error) {
 		return s, nil
 	}
 	cfg.Logger = f.log
-	s, err := openPublishedDir(cfg)
+	s, err := openPublishedDir(cfg, name)
 	if err != nil {
 		return nil, err
 	}

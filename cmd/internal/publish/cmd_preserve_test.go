@@ -29,7 +29,7 @@ func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
 	preserving = filepath.Join(preserving, "@G")
 	hosttest.WantModes(t, preserving, want)
 	hosttest.WantModes(t, filepath.Join(plain, "@G"), map[string]string{
-		"tree": "drwxr-xr-x", "tree/run": "-rw-r--r--", "tree/keys/large": "-rw-r--r--", "tree/spool": hosttest.Gone,
+		"tree": "drwxr-x---", "tree/run": "-rw-r--r--", "tree/keys/large": "-rw-------", "tree/spool": hosttest.Gone,
 	})
 
 	hosttest.Chmod(t, filepath.Join(src, "run"), 0o700)

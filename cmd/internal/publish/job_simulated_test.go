@@ -177,3 +177,17 @@ func TestAnIdleOfferSendsAReplacedFileWithinTwoSeconds(t *testing.T) {
 		}
 	})
 }
+
+func TestAReservedNameFailsAtOnce(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		s.write("f", "x")
+		nas := s.start("nas", "receive DIR")
+		s.start("first", publish).wantExit(t, 0)
+		hosttest.WriteFile(t, filepath.Join(*nas.dir.Load(), "run/box.db"), "mine")
+		hosttest.WriteFile(t, filepath.Join(*nas.dir.Load(), "run/box.db.lock"), "")
+		s.write("box.db-wal", "planted")
+		s.start("second", publish).wantExit(t, 1, "the name is reserved")
+		check.Equal(t, "the side file", nas.read("box.db-wal"), "")
+		check.Equal(t, "the attempts", strings.Count(nas.output.String(), "the name is reserved"), 1)
+	})
+}

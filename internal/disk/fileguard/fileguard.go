@@ -113,9 +113,6 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sende
 ) (engine.Entry, error) {
 	var c *commit // remains nil if check rejects the file
 	guard := func(next engine.SHA256, isFree bool) error {
-		if err := s.checkSideFile(ctx, is.Path, next); err != nil {
-			return err
-		}
 		present, err := check(next, isFree)
 		if err != nil {
 			return err

@@ -2,18 +2,24 @@ package fileguard
 
 import (
 	"context"
-	"fmt"
+	"path/filepath"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // sideSuffixes turn the name of a log, box, map or voter's file into those of the files that its program trusts.
-var sideSuffixes = []string{"-wal", "-shm", "-journal", "-spool", "-rotate", "-page.token", ".id", ".new", ".recovering"}
+var sideSuffixes = []string{"-wal", "-shm", "-journal", "-spool", "-rotate", ".id", ".new", ".recovering"}
 
-// checkSideFile returns an error if giving name the content next would change a side file of a store that the user
-// keeps in the directory. A planted write-ahead log would replace the content of its database.
-func (s *Receipts) checkSideFile(ctx context.Context, name string, next engine.SHA256) error {
+// tokenSuffix ends the name of the token of a log's page. A collector also trusts one that is older than its log.
+const tokenSuffix = "-page.token"
+
+// CheckSideFile returns a final error if giving name the content next would change a side file of a store that the
+// user keeps in the directory. A planted write-ahead log would replace the content of its database. The inbox of
+// files from other hosts must call it before a commit.
+func (s *Receipts) CheckSideFile(ctx context.Context, name string, next engine.SHA256) error {
 	store := s.storeOf(name)
 	if store == "" {
 		return nil
@@ -21,26 +27,38 @@ func (s *Receipts) checkSideFile(ctx context.Context, name string, next engine.S
 	if present, _ := s.digestOf(ctx, name, s.ReadDigest); present == next { // An unreadable file counts as different.
 		return nil
 	}
-	return fmt.Errorf("the name is reserved for %s, which a program on the receiving host uses: send the file under another name", store)
+	return errtext.New("the name is reserved for "+store+" on the receiving host: send the file under another name", verdict.ErrFinal)
 }
 
-// storeOf returns the user's store that has name, or one of its parents, as a side file, or "".
+// storeOf describes the store that has name, or one of its parents, as a side file, or "".
 func (s *Receipts) storeOf(name string) string {
 	for end := len(name); end > 0; end = strings.LastIndexByte(name[:end], '/') {
+		if strings.EqualFold(name[max(end-len(tokenSuffix), 0):end], tokenSuffix) {
+			return "the page of a log"
+		}
 		for _, suffix := range sideSuffixes {
 			cut := end - len(suffix)
 			if cut > 0 && strings.EqualFold(name[cut:end], suffix) && s.isUsersStore(name[:cut]) {
-				return name[:cut]
+				return "the program that uses " + name[:cut]
 			}
 		}
 	}
 	return ""
 }
 
-// isUsersStore reports whether name has a lock file, and is not a received copy. It does not open the file, because
+// isUsersStore reports whether name has our lock file, and is not a received copy. It does not open the file, because
 // that would release this process's locks on it.
 func (s *Receipts) isUsersStore(name string) bool {
 	_, noFile := s.Lstat(name)
-	_, noLock := s.Lstat(name + ".lock")
-	return noFile == nil && noLock == nil && s.Get(name).IsTombstone()
+	return noFile == nil && s.Get(name).IsTombstone() && s.isOurLock(name+".lock")
+}
+
+// isOurLock reports whether a file may be empty or contain only an inode number, unlike a Gemfile.lock.
+func (s *Receipts) isOurLock(name string) bool {
+	const maxDigits = 20
+	if info, err := s.Lstat(name); err != nil || !info.Mode().IsRegular() || info.Size() > maxDigits {
+		return false
+	}
+	text, _ := s.root.ReadFile(filepath.FromSlash(name)) // An unreadable one may be another user's.
+	return strings.Trim(string(text), "0123456789") == ""
 }

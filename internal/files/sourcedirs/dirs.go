@@ -2,6 +2,7 @@
 package sourcedirs
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
@@ -12,6 +13,8 @@ import (
 // Dirs looks up the directories below Root, and remembers what it has reported. It is safe for concurrent use.
 type Dirs struct {
 	Root string // if it is empty, there are no directories
+
+	limits sync.Map // for each link, the disk.Access of the directories that lead to its target
 
 	mu    sync.Mutex
 	known map[string]disk.Access // guarded by mu; by slash-separated name
@@ -38,7 +41,11 @@ func (d *Dirs) Get(name string) (disk.Access, bool) {
 }
 
 func (d *Dirs) stat(name string) (_ disk.Access, isDir bool) {
-	info, err := os.Lstat(filepath.Join(d.Root, filepath.FromSlash(name)))
+	stat := os.Lstat
+	if name == "." {
+		stat = os.Stat // Root may be a link.
+	}
+	info, err := stat(filepath.Join(d.Root, filepath.FromSlash(name)))
 	if err != nil || !info.IsDir() {
 		return disk.Access{}, false
 	}
@@ -66,4 +73,34 @@ func (d *Dirs) Check(name string) (hasChanged bool) {
 		d.known[name] = now
 	}
 	return isDir && now != before
+}
+
+// NoteTarget records that the entry of a name is at the path at, and has the content of file. If it is a symbolic link
+// or a link file, the directories of its target protect it too, except for those that also contain the entry.
+func (d *Dirs) NoteTarget(name, at, file string) {
+	if info, err := os.Lstat(file); err != nil || (at == file && info.Mode().IsRegular()) {
+		d.limits.Delete(name)
+		return
+	}
+	own := disk.ResolveExisting(filepath.Dir(at))
+	limit := disk.Access{Mode: fs.ModePerm, Group: disk.AnyGroup}
+	for dir := filepath.Dir(disk.ResolveExisting(file)); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if rel, err := filepath.Rel(dir, own); err == nil && filepath.IsLocal(rel) {
+			break
+		}
+		if info, err := os.Stat(dir); err == nil {
+			limit = limit.Behind(disk.AccessOf(info))
+		}
+	}
+	d.limits.Store(name, limit)
+}
+
+// FileModes returns the modes of a file without the permissions that the directories of its target withhold.
+func (d *Dirs) FileModes(name, modes string) string {
+	value, _ := d.limits.Load(name)
+	limit, isLink := value.(disk.Access)
+	if !isLink || modes == "" {
+		return modes
+	}
+	return disk.FileModes(disk.ParseModes(modes)[0].Behind(limit))
 }

@@ -117,6 +117,7 @@ func TestAStandingOfferReplacesWhatItLearnedOfWhileItWasFresh(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp, door, gate := new(device), &device{cfg: zyre.Config{Name: "door"}}, &device{cfg: zyre.Config{Name: "gate"}}
 		for _, d := range []*device{lamp, door, gate} {
+			d.command = succeed // Only a receiver that is set up for several senders lets them replace each other's files.
 			d.start(lan)
 		}
 		for i, leaving := range []*device{door, gate} {
@@ -139,7 +140,7 @@ func TestAStandingOfferReplacesWhatItLearnedOfWhileItWasFresh(t *testing.T) {
 		gw.run(15 * time.Second)
 		gate.Start()
 		gw.run(5 * time.Second)
-		gw.expectVerdicts(t, "FAILED gate fw: "+engine.ErrUnordered.Error())
+		gw.expectVerdicts(t, "CONFIRMED lamp", "FAILED gate fw: "+engine.ErrUnordered.Error())
 
 		gw.Stop()
 		gw.how.Force = false

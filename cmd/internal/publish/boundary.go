@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -88,10 +89,19 @@ func (a *argument) check(at string, info fs.FileInfo) error {
 		return errSecret
 	case !a.FollowLinks:
 		return errOutside
-	case a.Exclude.MatchPath(target, info.IsDir()):
+	case a.Exclude.MatchPath(target, info.IsDir(), own), a.Exclude.MatchPath(firstHop(at), info.IsDir(), a.path):
 		return errLeftOut
 	}
 	return nil
+}
+
+// firstHop returns the path that a link contains, with any further links unresolved. A pattern may name one of those.
+func firstHop(link string) string {
+	target, err := os.Readlink(link)
+	if err != nil || filepath.IsAbs(target) {
+		return cmp.Or(target, link)
+	}
+	return filepath.Join(filepath.Dir(link), target)
 }
 
 // checkBelow is check for a target inside the argument, whose resolved path is top.
@@ -150,5 +160,9 @@ func (a *admissions) admit(name, path string, info fs.FileInfo) error {
 	case f.inDir && os.SameFile(f.info, info) && disk.VersionOf(f.info) == disk.VersionOf(info):
 		return nil // The listing has checked this version.
 	}
-	return f.from.check(path, info)
+	err := f.from.check(path, info)
+	if !f.inDir && errors.Is(err, fs.ErrNotExist) && isBelow(path, ".", info) {
+		return nil // The argument is an open file without a name, as /dev/stdin can be.
+	}
+	return err
 }

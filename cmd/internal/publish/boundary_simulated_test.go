@@ -3,12 +3,15 @@
 package publish
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -171,4 +174,69 @@ func TestAStandingOfferFollowsAnArgumentThatIsALink(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		nas.wantTree(t, "f=22")
 	})
+}
+
+func TestAnExcludedDirectoryProtectsItsFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	hosttest.WriteFiles(t, ".", "all/web/x", "all/conf/key", "all/dotfiles/id")
+	hosttest.Symlink(t, "dotfiles", "all/ssh")
+	hosttest.Symlink(t, "../ssh/id", "all/web/id")
+	for pattern, want := range map[string]string{
+		"all/conf": "web/id web/x", "conf/": "web/id web/x", "all/ssh": "web/x key", "dotfiles": "web/x key", "other": "web/id web/x key",
+	} {
+		p := Job{Options: Options{FollowLinks: true, Stderr: new(strings.Builder)}}
+		check.NoError(t, p.Exclude.Set(pattern))
+		check.NoError(t, p.collectFiles([]string{"all/web", "all/conf/key"}))
+		var names []string
+		for _, f := range p.files {
+			names = append(names, f.name)
+		}
+		check.Equal(t, "without "+pattern, strings.Join(names, " "), want)
+	}
+}
+
+func TestAnOpenFileWithoutANameIsSent(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("it needs /proc/self/fd")
+	}
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		file := check.Must(os.Open(filepath.Join(s.source, "f")))
+		defer file.Close()
+		s.remove("f")
+		nas := s.start("nas", "receive DIR")
+		s.start("p", fmt.Sprintf("publish /proc/self/fd/%d --as run/f", file.Fd())).wantExit(t, 0)
+		nas.wantTree(t, "f=x")
+	})
+}
+
+func TestACopyIsAsPrivateAsItsSource(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		for _, name := range []string{"closed/f", "later/f", "same", "open"} {
+			s.write(name, "x")
+			hosttest.Chmod(t, filepath.Join(s.source, name), 0o644)
+		}
+		s.link("link", "closed/f")
+		hosttest.Chmod(t, filepath.Join(s.source, "closed"), 0o700)
+		nas := s.start("nas", "receive DIR")
+		s.start("first", publish).wantExit(t, 0)
+		hosttest.Chmod(t, filepath.Join(s.source, "same"), 0o700)
+		hosttest.Chmod(t, filepath.Join(s.source, "later"), 0o700)
+		s.start("second", publish).wantExit(t, 0)
+		inbox := filepath.Join(*nas.dir.Load(), "run")
+		hosttest.WantModes(t, inbox, map[string]string{"link": "-rw-------", "same": "-rw-------", "later": "drwx------"})
+		check.Equal(t, "a public file", hosttest.Mode(filepath.Join(inbox, "open")), hosttest.Mode(filepath.Join(inbox, "closed/f")))
+	})
+}
+
+func TestAnInstalledFileKeepsItsModeUntilItsNextVersion(t *testing.T) {
+	t.Parallel()
+	source, inbox, port := filepath.Join(t.TempDir(), "fw"), t.TempDir(), clitest.Port(t)
+	hosttest.WriteFile(t, source, "x")
+	hosttest.Chmod(t, source, 0o600)
+	clitest.Start(t, nil, append(clitest.OnLoopback(port, "receive", inbox, "--name", "dev"), "--", "sh", "-c", `chmod 644 "$0"/fw`, inbox)...).Want("READY")
+	for range 2 {
+		clitest.WantPublish(t, port, []string{source, "--expect", "dev"}, 0)
+		hosttest.WantModes(t, inbox, map[string]string{"fw": "-rw-r--r--"})
+	}
 }

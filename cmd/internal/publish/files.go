@@ -102,7 +102,7 @@ func (p *Job) excludesArgument(source string, count int) bool {
 	if err != nil {
 		info, err = os.Lstat(source)
 	}
-	return err == nil && (count > 1 || !info.IsDir()) && p.Exclude.MatchPath(source, info.IsDir())
+	return err == nil && (count > 1 || !info.IsDir()) && p.Exclude.MatchPath(source, info.IsDir(), ".")
 }
 
 // add adds a file, or the files in a directory, under name or its own name.
@@ -136,6 +136,9 @@ func (p *Job) add(arg *argument, name string) error {
 	name = path.Clean(name)
 	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
 		return console.Usagef("publish as %q: receivers do not accept this directory name: choose another with --as", name)
+	}
+	if err := p.Exclude.Check(source); err != nil {
+		return err
 	}
 	entries, err := os.ReadDir(source)
 	if err != nil {

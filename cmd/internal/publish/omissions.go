@@ -50,7 +50,7 @@ var reasonTexts = [reasonCount]string{
 	emptyDir:       "empty directory: only receive --preserve creates it",
 	excluded:       "matches --exclude",
 	ownState:       "state of an inbox or a mirror",
-	leftOutTarget:  "link to a file that is left out",
+	leftOutTarget:  "link to a file that is left out: to send that, pass the link as an argument",
 	outsideLink:    "link that leads outside the directory",
 	unsentLink:     "link that leads outside the published files, and not to a regular file",
 	vanished:       "removed while it was being published",

@@ -112,6 +112,9 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 	} else if err := t.check(); err != nil {
 		return err
 	}
+	if err := t.Exclude.Check(t.Source); err != nil {
+		return err
+	}
 	t.Exclude.WarnWith(func(text string) { log.Warn(text) })
 	t.Exclude = t.Exclude.Below(t.Source)
 	deadline := transfer.Deadline{Limit: t.Limit}

@@ -34,52 +34,77 @@ func (l *Exclusions) Below(source string) Exclusions {
 	return all
 }
 
-// MatchPath reports whether the patterns exclude a file or directory that is in no source, by its name or its path.
-func (l *Exclusions) MatchPath(file string, isDir bool) bool {
+// Check returns an error if a pattern that makes sense as a name below the source leaves out all of the source in
+// another reading, as app/* does for a directory app with a subdirectory app.
+func (l *Exclusions) Check(source string) error {
+	isAll := func(e exclusion) bool { return !e.isForDirs && slices.Contains([]string{"*", "**", "**/*"}, e.glob) }
+	for _, e := range *l {
+		first, _, _ := strings.Cut(e.glob, "/")
+		isName := !strings.HasPrefix(e.written, "/") && (first == "**" || disk.Exists(filepath.Join(source, first)))
+		if readings := (&Exclusions{e}).Below(source); isName && slices.ContainsFunc(readings[1:], isAll) {
+			return console.Usagef("--exclude %s would leave out everything in %s: write '/%s' to match only below that directory",
+				console.Escape(e.written), console.Escape(source), console.Escape(e.glob))
+		}
+	}
+	return nil
+}
+
+// MatchPath reports whether the patterns exclude a file or directory that is in no source, or one of the parents in
+// its path, by name or by path. The parents that also contain the directory from do not count.
+func (l *Exclusions) MatchPath(file string, isDir bool, from string) bool {
 	if len(*l) == 0 {
 		return false
 	}
-	file = filepath.Clean(file)
-	name := filepath.Base(file)
-	if name == "." || name == ".." || filepath.Dir(file) == file {
-		return false
+	from, _ = filepath.Abs(from) // Without a working directory, all parents count.
+	for file = filepath.Clean(file); filepath.Dir(file) != file && filepath.Base(file) != ".."; isDir = true {
+		siblings := l.Below(filepath.Dir(file))
+		if siblings.covers(norm.NFC.String(filepath.Base(file)), isDir) {
+			return true
+		}
+		file = filepath.Dir(file)
+		parent, _ := filepath.Abs(file)
+		if rel, err := filepath.Rel(parent, from); err == nil && filepath.IsLocal(rel) {
+			break
+		}
 	}
-	siblings := l.Below(filepath.Dir(file))
-	return siblings.covers(norm.NFC.String(name), isDir)
+	return false
 }
 
 // afterSource returns what remains of the pattern after each way to write the source.
 func (e exclusion) afterSource(source string) (globs []string) {
+	first, _, _ := strings.Cut(e.glob, "/")
+	isRooted := strings.HasPrefix(e.written, "/")
+	// A leading wildcard does not stand for the source in /*/a, in a limit of the depth such as */*, or for ".".
+	isAboutContents := isRooted || strings.Trim(e.glob, "*/") == "" || (filepath.Clean(source) == "." && first != "**")
+	if strings.Contains(first, "*") && isAboutContents {
+		return nil
+	}
 	whole, _ := filepath.Abs(source) // Without a working directory, nothing is copied either.
 	prefixes := []string{whole, disk.ResolveExisting(source)}
 	// /a/b is no relative path, so it begins with the source a only if that is the sole way for it to match.
-	first, _, _ := strings.Cut(e.glob, "/")
-	if !strings.HasPrefix(e.written, "/") || !disk.Exists(filepath.Join(source, first)) {
+	if !isRooted || !disk.Exists(filepath.Join(source, first)) {
 		prefixes = append(prefixes, filepath.Clean(source), filepath.Base(whole))
 	}
 	for _, prefix := range prefixes {
-		if rest, ok := cutDirs(e.glob, strings.TrimPrefix(norm.NFC.String(filepath.ToSlash(prefix)), "/")); ok {
-			globs = append(globs, rest)
-		}
+		globs = append(globs, cutDirs(e.glob, strings.TrimPrefix(norm.NFC.String(filepath.ToSlash(prefix)), "/"))...)
 	}
 	return globs
 }
 
-// cutDirs removes the segments that match a directory's path from the start of glob. The first one must be literal,
-// or else */a would match the a of every source.
-func cutDirs(glob, dir string) (rest string, ok bool) {
-	for i, name := range strings.Split(dir, "/") {
-		segment, after, hasMore := strings.Cut(glob, "/")
-		if i > 0 && segment == "**" && hasMore {
-			return glob, true
-		}
-		isWildcardMatch := i > 0 && doublestar.MatchUnvalidated(segment, name)
-		if !hasMore || (segment != name && !isWildcardMatch) {
-			return "", false
-		}
-		glob = after
+// cutDirs returns what remains of glob after each way in which its first segments match a directory's path.
+func cutDirs(glob, dir string) (rests []string) {
+	if dir == "" {
+		return []string{glob}
 	}
-	return glob, true
+	segment, after, hasMore := strings.Cut(glob, "/")
+	name, below, _ := strings.Cut(dir, "/")
+	switch {
+	case hasMore && segment == "**":
+		return append(cutDirs(after, dir), cutDirs(glob, below)...)
+	case hasMore && (segment == name || doublestar.MatchUnvalidated(segment, name)):
+		return cutDirs(after, below)
+	}
+	return nil
 }
 
 // resolvedIn reads the directories of the pattern as a path on this host, and as one below the source. It returns
@@ -97,14 +122,12 @@ func (e exclusion) resolvedIn(source string) (globs []string) {
 		if err != nil {
 			continue
 		}
-		hasName := strings.Trim(dir, "./") != "" // See cutDirs.
+		hasName := strings.Trim(dir, "./") != "" // Otherwise, afterSource decides.
 		if rel, err := filepath.Rel(top, resolved); err == nil && filepath.IsLocal(rel) {
 			globs = append(globs, norm.NFC.String(path.Join(globQuoter.Replace(filepath.ToSlash(rel)), rest)))
 		} else if rel, err := filepath.Rel(resolved, top); err == nil && filepath.IsLocal(rel) && hasName {
 			// A wildcard comes before the source.
-			if glob, ok := cutDirs(norm.NFC.String("./"+rest), norm.NFC.String("./"+filepath.ToSlash(rel))); ok {
-				globs = append(globs, glob)
-			}
+			globs = append(globs, cutDirs(norm.NFC.String(rest), norm.NFC.String(filepath.ToSlash(rel)))...)
 		}
 	}
 	return globs

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -56,7 +57,13 @@ func TestEveryReadingOfAPathIsExcluded(t *testing.T) {
 		{"disk/tool", "/tool/.env", "tool/.env"},
 		{"disk/tool", "current/.env", "v[2]/.env"},
 		{"disk/tool", "/current", ""},
-		{"linked", "*/.env", strings.Join(files[1:], " ")},
+		{"linked", "*/.env", strings.Join(files, " ")},
+		{"linked", "/*/.env", strings.Join(files[1:], " ")},
+		{"linked", "*/*", strings.Join(files[1:], " ")},
+		{"linked", "**/linked/.env", ".env"},
+		{"linked", "**/disk/tool/.env", ".env"},
+		{"linked", home + "/**/disk/tool/.env", ".env"},
+		{".", "*/.env", strings.Join(files[1:], " ")},
 		{"linked", home + "/disk/other/.env", ""},
 		{"linked", home + "/linked", ""},
 	} {
@@ -69,7 +76,24 @@ func TestEveryReadingOfAPathIsExcluded(t *testing.T) {
 	for pattern, want := range map[string]bool{".env": true, "linked/.env": true, home + "/disk/tool/.env": true, "other/.env": false, ".env/": false} {
 		var l Exclusions
 		check.NoError(t, l.Set(pattern))
-		check.Equal(t, pattern+" matches an argument", l.MatchPath("linked/.env", false), want)
+		check.Equal(t, pattern+" matches an argument", l.MatchPath("linked/.env", false, "."), want)
+	}
+	var l Exclusions
+	check.NoError(t, l.Set("disk/"))
+	check.Equal(t, "a parent", l.MatchPath("disk/tool/.env", false, "."), true)
+	check.Equal(t, "a parent of the source too", l.MatchPath("disk/tool/.env", false, "disk/other"), false)
+}
+
+func TestAPatternMustNotExcludeTheSourceByAccident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	hosttest.WriteFiles(t, ".", "app/app/f", "lib/f")
+	for pattern, isRefused := range map[string]bool{
+		"app/*": true, "./app/**": true, "**/app/**": true,
+		"/app/*": false, "/**/app/**": false, "app/*/": false, "app/*.o": false, "*/*": false, "lib/*": false,
+	} {
+		var l Exclusions
+		check.NoError(t, l.Set(pattern))
+		check.Equal(t, pattern, errors.Join(l.Check("app"), l.Check("lib")) != nil, isRefused)
 	}
 }
 

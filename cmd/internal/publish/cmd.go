@@ -43,9 +43,9 @@ copies, unless you add --mirror. Stopping publish does not withdraw a file.
 directories no longer have. It deletes only unmodified copies that this sender
 has mirrored. With --stay, each start is a new publication.
 
-A receiver refuses to replace a file that another sender has delivered, and a
-mirror refuses to delete most of a copy that came from another directory or
-machine. --force overrides both, but gives no right that a secure mesh denies.
+Without a roster, a receiver refuses to replace another sender's file. A mirror
+refuses to delete most of a copy that came from another directory or machine.
+--force overrides both, but gives no right that a secure mesh denies.
 
 The exit code is 1 in each of these cases:
 

@@ -73,6 +73,9 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 	if r.Type == rollout.Confirmed && len(hooks.Of(p.content).Changing()) > 0 {
 		return // It covers only the other files.
 	}
+	if p.Mirror && p.mirror.hasResult(func(c *comparison) bool { return c.isRefused && c.peer.ID.String() == r.Peer }) {
+		return // One warning covers all of its files.
+	}
 	p.coverDeletions(r)
 	text := r.Label + " has " + console.Escape(p.title())
 	switch {

@@ -34,7 +34,9 @@ func TestAMirrorOfAnotherDirectoryNeedsForce(t *testing.T) {
 		s.write("a", "other")
 		hosttest.Mkdir(t, filepath.Join(s.source, "empty"), 0o755)
 		for _, name := range []string{"home", "again"} {
-			s.start(name, publish).wantExit(t, 1, "would lose 2 of 3 files", "--force")
+			refused := s.start(name, publish)
+			refused.wantExit(t, 1, "would lose 2 of 3 files", "--force")
+			check.Equal(t, "a line for each file", strings.Contains(refused.output.String(), "FAILED"), false)
 			nas.wantTree(t, ".git/1=x .git/2=x .git/3=x a=x b=x c=x")
 			check.Equal(t, "the empty directory", hosttest.Mode(filepath.Join(*nas.dir.Load(), "run/empty")), hosttest.Gone)
 		}

@@ -71,7 +71,6 @@ var notStored = map[string]string{
 	"internal/talk/testdata/v1": "it is a sample in the repository",
 	"@GROUP/NAME":               "it is a received directory, named by the user",
 	"KEY/files":                 "it is a key in the fleet record",
-	"DIR//TAG":                  "it is a key in .publications-1",
 }
 
 var (

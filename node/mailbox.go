@@ -40,7 +40,7 @@ type mailbox struct {
 	answerWait answerWait // for the HELLO of another implementation
 	// awaitsResumeAck is true from a HELLO that asks to resume the session until the peer's
 	// acknowledgment. Messages are sent meanwhile, but PING-OKs are ignored: they may answer PINGs
-	// on the previous mailbox.
+	// on an earlier mailbox. A dial that stands in for the mailbox inherits it.
 	awaitsResumeAck bool
 
 	ledger       ledger    // the session's messages; passes to the next mailbox

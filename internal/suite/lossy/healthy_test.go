@@ -52,15 +52,7 @@ func (tr *trial) degrade() {
 	tr.note("%d stations, latency %v, loss %+v", len(tr.stations), tr.latency, loss)
 }
 
-func (tr *trial) setLatency() {
-	for _, a := range tr.stations {
-		for _, b := range tr.stations {
-			if a != b {
-				tr.net.SetLink(a.host, b.host, memnet.Link{Delay: tr.latency / 2, Jitter: tr.latency})
-			}
-		}
-	}
-}
+func (tr *trial) setLatency() { tr.setLinks(memnet.Link{Delay: tr.latency / 2, Jitter: tr.latency}) }
 
 // onFirstEnter calls f when the first of two stations reports the ENTER of the other.
 func (tr *trial) onFirstEnter(a, b *station, f func()) {
@@ -94,13 +86,6 @@ func (tr *trial) play() {
 				tr.check(from, to)
 			}
 		}
-	}
-}
-
-// runUntil lets time pass until the trial has the given age, or has failed.
-func (tr *trial) runUntil(age time.Duration) {
-	for time.Since(tr.began) < age && !tr.hasFailed() {
-		time.Sleep(time.Second)
 	}
 }
 

@@ -1,5 +1,3 @@
-//go:build long
-
 package lossy
 
 import (
@@ -19,10 +17,13 @@ type history struct {
 	failure string // the first one, from which the others usually follow
 }
 
+// age returns the time since the start of the simulation.
+func (h *history) age() time.Duration { return time.Since(h.began) }
+
 func (h *history) note(format string, args ...any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.lines = append(h.lines, fmt.Sprintf("%10.6f %s", time.Since(h.began).Seconds(), fmt.Sprintf(format, args...)))
+	h.lines = append(h.lines, fmt.Sprintf("%10.6f %s", h.age().Seconds(), fmt.Sprintf(format, args...)))
 }
 
 // Write notes a line of a log.

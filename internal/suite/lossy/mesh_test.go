@@ -1,5 +1,3 @@
-//go:build long
-
 package lossy
 
 import (
@@ -102,6 +100,30 @@ func (m *mesh) start(s *station) {
 	}
 	s.node = node
 	m.note("%s starts as %v", s.name, node.ID())
+}
+
+// setLinks sets the quality of all links.
+func (m *mesh) setLinks(link memnet.Link) {
+	for _, a := range m.stations {
+		for _, b := range m.stations {
+			if a != b {
+				m.net.SetLink(a.host, b.host, link)
+			}
+		}
+	}
+}
+
+func (m *mesh) resetOne(a, b *station) {
+	if m.net.ResetOne(a.host, b.host) {
+		m.note("one connection between %s and %s is reset", a.name, b.name)
+	}
+}
+
+// runUntil lets time pass until the simulation has the given age, or has failed.
+func (m *mesh) runUntil(age time.Duration) {
+	for m.age() < age && !m.hasFailed() {
+		time.Sleep(min(time.Second, age-m.age()))
+	}
 }
 
 // after calls f after d, unless the mesh is closed by then.

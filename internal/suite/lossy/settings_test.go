@@ -121,12 +121,6 @@ func (tr *trial) resetAll(a, b *station) {
 	tr.net.Reset(a.host, b.host)
 }
 
-func (tr *trial) resetOne(a, b *station) {
-	if tr.net.ResetOne(a.host, b.host) {
-		tr.note("one connection between %s and %s is reset", a.name, b.name)
-	}
-}
-
 // newAddress gives one host a new IPv4 address.
 func newAddress(tr *trial) {
 	s := pick(tr.rng, tr.stations...)

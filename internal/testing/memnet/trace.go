@@ -3,6 +3,7 @@ package memnet
 import (
 	"bytes"
 	"fmt"
+	"net"
 	"time"
 )
 
@@ -12,6 +13,33 @@ func (n *Net) Trace(f func(line string)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.trace = f
+}
+
+// A Delivery is a segment of a stream that has reached the other host.
+type Delivery struct {
+	From, To *Host
+	Conn     net.Conn // the end that dialed, which identifies the connection
+	Data     []byte   // empty at the end of the stream; valid only during the call
+}
+
+// Watch makes the subnet call f for each segment that it delivers. f runs with the mutex held, so it must not
+// use the subnet.
+func (n *Net) Watch(f func(Delivery)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.watch = f
+}
+
+// noteDelivery reports data that has arrived from this end of a connection.
+func (c *conn) noteDelivery(data []byte) {
+	if c.net.watch == nil {
+		return
+	}
+	dialed := c
+	if c.accepted {
+		dialed = c.peer
+	}
+	c.net.watch(Delivery{From: c.host, To: c.peer.host, Conn: dialed, Data: data})
 }
 
 // note traces an event at this end of a connection. late is the delay that a Loss adds to it.

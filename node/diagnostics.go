@@ -91,7 +91,7 @@ func (e *Engine) Known() []Known {
 	for _, p := range e.peers.sorted {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.session == sessionClosed, Cluster: p.profile.cluster,
-			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.sentAt,
+			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: int(p.hello.unanswered), Greeted: p.hello.sentAt,
 			Attempt: p.dial.attempt().withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
 		}
 		k.IsRelay = slices.Contains(e.introduced.relays, p)

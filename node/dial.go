@@ -209,13 +209,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	case p.handoverCandidate() == d.mailbox:
 		e.candidateFailed(now, p, in, fx)
 	case p.replacement == d.mailbox:
-		// The session stays on its mailbox. A later beacon restores the addresses that failed.
-		p.replacement = nil
-		p.dial.failed(now, d.mailbox, in)
-		e.links.requestReverse(p, fx)
-		for _, ep := range d.mailbox.endpoints {
-			p.addrs.forgetAddr(addrOf(ep))
-		}
+		e.lostReplacement(now, p, in, fx)
 	case d.mailbox.open:
 		e.lostMailbox(now, p, in, fx)
 	default:

@@ -69,6 +69,7 @@ func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	}
 	p.hello.backoff = helloBackoff.Next(p.hello.backoff)
 	if p.mayHaveEnteredUs() && p.replacement == nil && e.canDial(p) {
+		p.hello.backoff = min(p.hello.backoff, max(helloTimeout, e.cfg.Expired/3)) // p may be timing us out
 		p.hello.sentAt = now
 		e.dialReplacement(now, p, p.endpoints(e.statics), fx)
 		p.replacement.repeatsHello = true

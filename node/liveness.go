@@ -169,7 +169,7 @@ func (p *peer) answerGrace(cfg *Config) time.Duration {
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not
 // answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
-	if now >= max(p.liveness.lastHeard, p.addrs.lastSeen()).Add(e.cfg.Expired) {
+	if now >= p.forgetAt(e.cfg) {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
@@ -192,7 +192,7 @@ func (e *Engine) deadline(p *peer) mono.Time {
 	}
 	switch {
 	case !p.visible():
-		at = at.Min(max(p.liveness.lastHeard, p.addrs.lastSeen()).Add(e.cfg.Expired))
+		at = at.Min(p.forgetAt(e.cfg))
 		at = at.Min(p.helloDeadline())
 	case p.recv.paused:
 		at = at.Min(p.liveness.keepAliveAt)

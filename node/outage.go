@@ -47,6 +47,17 @@ func (p *peer) expiresAt(t timing) mono.Time {
 	return p.outageBeganBy(since, t).Add(p.outageTimeout(t.cfg))
 }
 
+// forgetAt returns when to remove p, which has not entered. If p may have entered, its session must survive an
+// outage like any other, however long the two nodes took to connect.
+func (p *peer) forgetAt(cfg *Config) mono.Time {
+	seenAt := max(p.liveness.lastHeard, p.addrs.lastSeen())
+	if !p.mayHaveEnteredUs() || p.hello.mayEnterAt == longAgo {
+		return seenAt.Add(cfg.Expired)
+	}
+	outageBeganBy := max(seenAt, p.liveness.lastBeacon, p.hello.mayEnterAt).Add(cfg.Evasive)
+	return outageBeganBy.Add(p.outageTimeout(cfg))
+}
+
 // extendForOutage gives p more time to accept data while the path to it seems to drop packets. Expired
 // then applies instead of SlowPeer.
 func (p *peer) extendForOutage(now mono.Time) {

@@ -102,7 +102,7 @@ func (p *peer) shift(late time.Duration) {
 		x.handover.candidate.shift(late)
 		shift(late, &x.handover.dueAt)
 	}
-	shift(late, &p.dial.lastAt, &p.dial.nextAt, &p.hello.sentAt)
+	shift(late, &p.dial.lastAt, &p.dial.nextAt, &p.hello.sentAt, &p.hello.mayEnterAt)
 	p.recv.shift(late)
 }
 

@@ -58,10 +58,11 @@ type message struct {
 	isFlushed bool
 }
 
-// openAccount receives the events and publications of s until its node is closed.
-func openAccount(m *mesh, s *station, receiving *sync.WaitGroup) *account {
+// openAccount receives the events and publications of s until its node is closed. Whoever waits on
+// entered is woken by each ENTER that involves a.
+func openAccount(m *mesh, s *station, entered chan<- struct{}, receiving *sync.WaitGroup) *account {
 	acc := &account{station: s, mesh: m, closeBeganAt: never}
-	receiving.Go(acc.receiveEvents)
+	receiving.Go(func() { acc.receiveEvents(entered) })
 	if s.cfg.Relay {
 		return acc
 	}
@@ -79,7 +80,7 @@ func openAccount(m *mesh, s *station, receiving *sync.WaitGroup) *account {
 	return acc
 }
 
-func (acc *account) receiveEvents() {
+func (acc *account) receiveEvents(entered chan<- struct{}) {
 	open := map[string]*session{}
 	for ev := range acc.node.Events(acc.mesh.t.Context()) {
 		switch ev.Kind {
@@ -87,6 +88,12 @@ func (acc *account) receiveEvents() {
 			acc.mesh.note("%s reports the ENTER of %s", acc.name, ev.Name)
 			open[ev.Name] = &session{peer: ev.Name, enter: acc.mesh.age(), exit: never}
 			acc.sessions = append(acc.sessions, open[ev.Name])
+			if acc.name == "a" || ev.Name == "a" {
+				select {
+				case entered <- struct{}{}:
+				default:
+				}
+			}
 		case zyre.Exit:
 			acc.mesh.note("%s reports the EXIT of %s: reason %s, %d lost", acc.name, ev.Name, ev.Reason, ev.Lost)
 			s := open[ev.Name]

@@ -46,32 +46,49 @@ func firstPublications(p *pair) {
 	p.traffic[p.rng.IntN(2)] = traffic{kinds: []kind{publication}, size: 64 << 10, pace: time.Millisecond, from: from, limit: 32, flushes: 0.05}
 }
 
-// lateEnter lets a, which accepts no connections, hear beacons while its own packets are lost. The next spell
-// begins while the nodes connect, so that often only one of them has reported ENTER.
+// lateEnter lets a hear beacons while its own packets are lost. The next spell begins with the first ENTER, before
+// the other node has reported its own, and is shorter than Expired.
 func lateEnter(p *pair) {
-	p.a.host.BlockIncoming(true)
 	p.radio = p.a
 	deafFor := 5*time.Second + upTo(p.rng, 20*time.Second)
-	from := deafFor + upTo(p.rng, 1500*time.Millisecond)
-	p.spells = []spell{
+	from := deafFor + 10*time.Second
+	p.spells = [2]spell{
 		{until: deafFor, direction: outgoing},
-		{from: from, until: from + 15*time.Second + upTo(p.rng, 14*time.Second), direction: outgoing | incoming},
+		{from: from, until: from + 15*time.Second + upTo(p.rng, 14*time.Second), direction: pick(p.rng, 0, outgoing|incoming)},
 	}
+	p.fadesAtEnter = true
 	p.closeAt = 0
 }
 
-// flapping resets connections in quick succession during short spells, while each connection can be late on its own.
+// flapping resets the connections that one station dials, twice in a row: the second time at about the end of
+// the new handshake, and with a short fade. Its other connections survive and can be late, so answers from before
+// the first reset arrive after the second.
 func flapping(p *pair) {
-	p.spells = []spell{{until: time.Second + upTo(p.rng, 3*time.Second)}, {from: 15 * time.Second, until: 20 * time.Second}}
+	const from, until = 5 * time.Second, 25 * time.Second
+	const latency = 10 * time.Millisecond
+	p.radio = pick(p.rng, p.a, p.b)
+	p.spells = [2]spell{{until: 1 + upTo(p.rng, 3*time.Second)}, {from: until, until: until + upTo(p.rng, maxFade)}}
 	p.closeAt = 0
-	p.after(5*time.Second, func() { p.net.SetLoss(memnet.Loss{TCP: 0.2}) })
-	p.after(20*time.Second, func() { p.net.SetLoss(memnet.Loss{}) })
-	for at := 6 * time.Second; at < 20*time.Second; at += 1 + upTo(p.rng, 300*time.Millisecond) {
-		other := pick(p.rng, p.stations...)
-		p.after(at, func() { p.resetOne(p.radio, other) })
+	p.link = memnet.Link{Delay: latency}
+	p.after(from, func() { p.net.SetLoss(memnet.Loss{TCP: 0.1}) })
+	p.after(until, func() { p.net.SetLoss(memnet.Loss{}) })
+	reset := func() {
+		p.note("the connections that %s has dialed are reset", p.radio.name)
+		for _, other := range p.stations {
+			p.net.ResetDialed(p.radio.host, other.host)
+		}
+	}
+	for at := from; at < until-time.Second; at += upTo(p.rng, 2*time.Second) {
+		p.after(at, reset)
+		at += 4*latency + upTo(p.rng, pick(p.rng, latency, latency, 8*latency))
+		p.after(at, reset)
+		p.after(at, func() { p.fade(outgoing) })
+		at += 1 + upTo(p.rng, 500*time.Millisecond)
+		p.after(at, p.endFade)
 	}
 	for i := range p.traffic {
-		p.traffic[i].pace = 50 * time.Millisecond
+		p.traffic[i].pace = 3 * latency
+		p.traffic[i].from = from
 		p.traffic[i].flushes = 0.5
 	}
 }

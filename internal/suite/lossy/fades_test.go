@@ -35,13 +35,15 @@ func TestDenseFades(t *testing.T) {
 // stations are relays.
 type pair struct {
 	*mesh
-	a, b     *station
-	radio    *station
-	link     memnet.Link
-	spells   []spell
-	traffic  [2]traffic    // of a and b
-	closeAt  time.Duration // when the first of them closes its node; zero for after the recovery
-	contacts *contacts
+	a, b    *station
+	radio   *station
+	link    memnet.Link
+	spells  [2]spell
+	traffic [2]traffic    // of a and b
+	closeAt time.Duration // when the first of them closes its node; zero for after the recovery
+	// fadesAtEnter moves the second spell forward, to the first ENTER that involves a after the first spell.
+	fadesAtEnter bool
+	contacts     *contacts
 }
 
 // A spell is a series of fades.
@@ -84,10 +86,10 @@ func newPair(m *mesh) *pair {
 	m.note("%+v, %d relays, firewall on a: %t, latency %v, the radio of %s fades", v, relays, hasFirewall, latency, p.radio.name)
 
 	var at time.Duration
-	for range 2 {
+	for i := range p.spells {
 		s := spell{from: at, until: at + time.Second + upTo(m.rng, 45*time.Second)}
 		s.direction = pick(m.rng, 0, 0, outgoing, incoming, outgoing|incoming)
-		p.spells = append(p.spells, s)
+		p.spells[i] = s
 		at = s.until + maxGap + upTo(m.rng, pick(m.rng, time.Second, 8*time.Second))
 	}
 	for i := range p.traffic {
@@ -106,14 +108,16 @@ func (p *pair) during(s spell) time.Duration { return s.from + upTo(p.rng, s.unt
 func (p *pair) scheduleFades(s spell) {
 	for at := s.from; at < s.until; at += 1 + upTo(p.rng, maxGap) {
 		d := cmp.Or(s.direction, pick(p.rng, outgoing, incoming, outgoing|incoming))
-		p.after(at, func() { p.fade(d) })
+		p.after(at-p.age(), func() { p.fade(d) })
 		at = min(at+1+upTo(p.rng, maxFade), s.until)
-		p.after(at, func() {
-			p.note("the fade ends")
-			p.net.Heal()
-			p.setLinks(p.link)
-		})
+		p.after(at-p.age(), p.endFade)
 	}
+}
+
+func (p *pair) endFade() {
+	p.note("the fade ends")
+	p.net.Heal()
+	p.setLinks(p.link)
 }
 
 func (p *pair) fade(d direction) {
@@ -132,9 +136,8 @@ func (p *pair) fade(d direction) {
 func (p *pair) play() {
 	p.setLinks(p.link)
 	p.contacts = watchContacts(p.mesh)
-	for _, s := range p.spells {
-		p.scheduleFades(s)
-	}
+	p.scheduleFades(p.spells[0])
+	entered := make(chan struct{})
 	var receiving, sending sync.WaitGroup
 	sendCtx, stopSending := context.WithCancel(p.t.Context())
 	defer stopSending()
@@ -142,13 +145,18 @@ func (p *pair) play() {
 	for _, i := range p.rng.Perm(len(accounts)) {
 		time.Sleep(1 + upTo(p.rng, pick(p.rng, time.Millisecond, 200*time.Millisecond)))
 		p.start(p.stations[i])
-		accounts[i] = openAccount(p.mesh, p.stations[i], &receiving)
+		accounts[i] = openAccount(p.mesh, p.stations[i], entered, &receiving)
 	}
 	for i, t := range p.traffic {
 		s := &sender{account: accounts[i], to: p.stations[1-i], traffic: t, rng: rand.New(rand.NewPCG(p.rng.Uint64(), 0))}
-		sending.Go(func() { s.run(sendCtx, p.spells[len(p.spells)-1].until) })
+		until := p.spells[1].until
+		sending.Go(func() { s.run(sendCtx, until) })
 	}
-	p.runUntil(cmp.Or(p.closeAt, p.spells[len(p.spells)-1].until+recoverFor))
+	if p.fadesAtEnter {
+		p.moveSpellTo(entered)
+	}
+	p.scheduleFades(p.spells[1])
+	p.runUntil(cmp.Or(p.closeAt, p.spells[1].until+recoverFor))
 	stopSending()
 	sending.Wait()
 	if p.closeAt == 0 {
@@ -163,6 +171,18 @@ func (p *pair) play() {
 	}
 	p.checkMessages(accounts[0], accounts[1])
 	p.checkMessages(accounts[1], accounts[0])
+}
+
+// moveSpellTo waits for an event between the spells, and lets the second one begin at that moment.
+func (p *pair) moveSpellTo(event <-chan struct{}) {
+	s := &p.spells[1]
+	p.runUntil(p.spells[0].until)
+	select {
+	case <-event:
+	case <-time.After(s.from - p.age()):
+	}
+	s.until -= s.from - p.age()
+	s.from = p.age()
 }
 
 // closeAll closes a or b, lets the other one notice that, and then closes the rest.

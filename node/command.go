@@ -27,7 +27,8 @@ type WhisperTo struct {
 	Peer    zre.ID
 	Content [][]byte
 	// DelaysOthers indicates that messages to other peers are waiting behind this one. If the
-	// peer's queue is full, the peer is then disconnected after Config.SlowPeer, as for a shout.
+	// peer's queue is full, the peer is then disconnected after Config.SlowPeer even during an outage,
+	// as for a shout that has other reachable members. Repeat a refused command at least once a second.
 	DelaysOthers bool
 	// Batch is the number of the application's messages that a layer has packed into Content.
 	// Event.Lost counts each of them.

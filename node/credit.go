@@ -123,13 +123,3 @@ func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) b
 	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
 	return true
 }
-
-// blockShout starts the timeout for a peer whose lack of credit delays other peers.
-func (e *Engine) blockShout(now mono.Time, p *peer) {
-	timeout := e.slowPeers.timeout(now, p.id, e.cfg)
-	if c := &p.mailbox.credit; now.Add(timeout) < c.shoutDeadline {
-		c.shoutDeadline = now.Add(timeout)
-		c.shoutTimeout = timeout
-	}
-	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
-}

@@ -11,7 +11,8 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.deadlines.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
 	}
-	p.extendForOutage(now)
+	p.extendForOutage(now, e.cfg)
+	p.mailbox.postponeDelayLimit(now)
 	switch {
 	case now >= p.deadlines.leave:
 		if p.visible() && p.isLossless() {
@@ -68,7 +69,7 @@ func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 		timeout = b.credit.shoutTimeout
 	}
 	why := "peer is not reading data"
-	if !p.isConnected() || p.isUnreachable(now) {
+	if !p.isConnected() || (p.isLossless() && p.mailbox.outageExtendedAt == now) {
 		why = "the queue is full, and the peer cannot be reached"
 	}
 	fx.note(p.id, why, timeout.String())

@@ -53,6 +53,8 @@ type mailbox struct {
 	readingReportedAt  mono.Time // when the peer last reported that its application is reading
 	outageExtendedAt   mono.Time // when a tick last found the network to the peer down
 
+	delayedOthersAt mono.Time // when a message for other peers last had to wait for this one; longAgo before the first
+
 	// Acknowledgments on this connection, in a lossless session.
 	ackReportedAt    mono.Time // when the last one arrived; longAgo before the first
 	movingReportedAt mono.Time // when the last one arrived that reported a part of a message; likewise
@@ -69,6 +71,7 @@ func newMailbox(now mono.Time, link Link, endpoints []zre.Endpoint) *mailbox {
 		progressReportedAt: longAgo,
 		readingReportedAt:  longAgo,
 		outageExtendedAt:   longAgo,
+		delayedOthersAt:    longAgo,
 		ackReportedAt:      longAgo,
 		movingReportedAt:   longAgo,
 	}

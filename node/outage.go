@@ -59,29 +59,48 @@ func (p *peer) forgetAt(cfg *Config) mono.Time {
 }
 
 // extendForOutage gives p more time to accept data while the path to it seems to drop packets. Expired
-// then applies instead of SlowPeer.
-func (p *peer) extendForOutage(now mono.Time) {
-	if p.isConnected() && now.Sub(p.pathWorkedAt(now)) > outageGap {
+// then applies instead of SlowPeer, unless a message for other peers is waiting for p: see slow_peers.go.
+func (p *peer) extendForOutage(now mono.Time, cfg *Config) {
+	if p.isConnected() && now.Sub(p.pathWorkedAt(now, cfg)) > outageGap {
 		p.mailbox.outageExtendedAt = now
 	}
 }
 
 // pathWorkedAt returns the time of the last sign that p receives our packets. Beacons also arrive during a
-// one-way outage, so they count only while senders are blocked, and cannot wait for the doubt to end.
-func (p *peer) pathWorkedAt(now mono.Time) mono.Time {
+// one-way outage, so they count only for a peer without reports, and only while it blocks senders.
+func (p *peer) pathWorkedAt(now mono.Time, cfg *Config) mono.Time {
 	b := p.mailbox
 	reportedAt := b.reportedAt()
 	blocksSenders := b.queue.hasRefused || b.credit.refusedAt != mono.Never
 	givesSigns := p.profile.isGoZyre || len(p.addrs.beacons) > 0
+	grace := p.answerGrace(cfg)
+	ignoresPing := p.pings.isOverdue(now, grace) && p.isSilentFor(now, grace) && !p.recv.paused
 	switch {
+	case p.awaitsOnlyCredit() && !ignoresPing:
+		return now
+	case p.isLossless():
+		return reportedAt // it sends reports on this very connection, even while it does not read
 	case blocksSenders && !givesSigns:
 		return now
 	case blocksSenders:
 		return max(reportedAt, p.liveness.lastHeard, p.liveness.lastBeacon)
-	case p.isLossless():
-		return reportedAt // it sends reports on this very connection, even while it does not read
 	}
 	return max(reportedAt, p.liveness.lastHeard)
+}
+
+// awaitsOnlyCredit reports whether a sender waits for credit from a lossless peer that has acknowledged everything.
+// The peer owes no report then, so PINGs have to show whether it is reachable.
+func (p *peer) awaitsOnlyCredit() bool {
+	return p.isLossless() && p.canSend() && p.mailbox.credit.refusedAt != mono.Never && p.mailbox.unacked() == 0
+}
+
+// seemsReachable reports whether a message to p would probably arrive now.
+func (p *peer) seemsReachable(now mono.Time) bool {
+	if !p.isConnected() || p.liveness.state != StateReady {
+		return false
+	}
+	isAckOverdue := p.mailbox.unacked() > 0 && now.Sub(p.mailbox.ledger.progressAt) > outageGap
+	return !isAckOverdue || !p.isUnreachable(now)
 }
 
 // isUnreachable reports whether the reports of a lossless session have stopped, which a slow reader would still send.

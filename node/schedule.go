@@ -117,6 +117,9 @@ func (p *peer) pingDue(t timing) mono.Time {
 	if !p.profile.isGoZyre {
 		return p.liveness.lastHeard.Add(gap)
 	}
+	if p.awaitsOnlyCredit() {
+		return max(p.liveness.lastHeard, p.mailbox.credit.refusedAt).Add(min(gap, t.cfg.SlowPeer/2))
+	}
 	spared := p.canSend() && p.mailbox.ledger.acked == p.mailbox.ledger.sent && p.seemsPresent(t)
 	if spared {
 		gap = p.pingInterval(t)

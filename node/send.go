@@ -30,17 +30,11 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
-		p.mailbox.queue.hasRefused = p.acceptsMessages()
+	if e.mustWait(now, p, content, size) {
 		if c.DelaysOthers {
-			e.awaitRoom(now, p, content, size)
-		}
-		fx.blockedBy(p)
-		return ErrSlowPeer
-	}
-	if e.refuseWithoutCredit(now, p, content) {
-		if c.DelaysOthers {
-			e.blockShout(now, p)
+			e.limitDelay(now, p, size)
+		} else if c.Batch > 0 {
+			p.mailbox.delaysNobody(now) // only publications can have delayed others before
 		}
 		fx.blockedBy(p)
 		return ErrSlowPeer
@@ -135,34 +129,30 @@ func (p *peer) keepAndSend(now mono.Time, m *zre.Msg, body *backlog.Body, cfg *C
 // awaitMembers reports whether a shout has to wait for any of the members.
 func (e *Engine) awaitMembers(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) (full bool) {
 	for _, p := range members {
-		if e.awaitRoom(now, p, content, size) {
-			full = true
-			fx.blockedBy(p)
+		if !e.mustWait(now, p, content, size) {
+			continue
+		}
+		full = true
+		fx.blockedBy(p)
+		if slices.ContainsFunc(members, func(other *peer) bool { return other != p && other.seemsReachable(now) }) {
+			e.limitDelay(now, p, size)
+		} else {
+			p.mailbox.delaysNobody(now)
 		}
 	}
 	return full
 }
 
-// awaitRoom reports whether p has no room for size bytes, or no credit. It is then closed after
-// SlowPeer without progress, or earlier if it has overflowed before (see slowPeers), so that it no
-// longer blocks the others.
-func (e *Engine) awaitRoom(now mono.Time, p *peer, content [][]byte, size int) (full bool) {
-	switch b := p.mailbox; {
+// mustWait reports whether p has no room for size bytes, or no credit, and records that a sender is blocked.
+func (e *Engine) mustWait(now mono.Time, p *peer, content [][]byte, size int) bool {
+	switch {
 	case !p.acceptsMessages():
-		// The session is resuming or changing paths, and both have their own timeout.
-	case !b.queue.hasRoom(size, &e.cfg.Limits):
-		if b.queue.blocked.since == mono.Never {
-			b.queue.blocked.since = now
-			b.queue.blocked.bytes = size
-			b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, e.cfg)
-			e.ticks.markActive(p, b.overflowAt(e.cfg))
-		}
-	case e.refuseWithoutCredit(now, p, content):
-		e.blockShout(now, p)
-	default:
-		return false
+		return true
+	case !p.mailbox.queue.hasRoom(size, &e.cfg.Limits):
+		p.mailbox.queue.hasRefused = true
+		return true
 	}
-	return true
+	return e.refuseWithoutCredit(now, p, content)
 }
 
 // membersWithRoom returns the members that accept a message and have room for size bytes, its header

@@ -141,7 +141,7 @@ func (b *mailbox) shift(late time.Duration) {
 		b.queue.shift(late)
 		shift(late, &b.dialedAt, &b.progressReportedAt, &b.readingReportedAt, &b.outageExtendedAt, &b.ledger.futile.since)
 		shift(late, &b.ackReportedAt, &b.ackAwaitedSince, &b.movingReportedAt, &b.ledger.progressAt, &b.ledger.outageSeenAt)
-		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline)
+		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline, &b.delayedOthersAt)
 		if b.latestWindow != nil {
 			shift(late, &b.latestWindow.probedAt)
 		}

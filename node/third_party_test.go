@@ -92,6 +92,7 @@ func TestAThirdPartyThatAnswersPingsIsReading(t *testing.T) {
 		}
 		e.Step(now, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPingOK, Seq: 2 + i}}}, &Effects{})
 	}
+	e.peers.get(id).liveness.lastBeacon = now.Add(DefaultSlowPeer) // its beacons go on, so this is not an outage
 	if reason, _ := runUntil(e, now.Add(DefaultSlowPeer)); reason != ReasonOverflow {
 		t.Errorf("after it has stopped reading, the EXIT reason is %q, want %q", reason, ReasonOverflow)
 	}

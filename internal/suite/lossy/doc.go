@@ -7,6 +7,13 @@
 // exactly once and in order. settings_test.go lists the topologies and faults. Each runs with and without
 // encryption, and with and without link-local IPv6 addresses.
 //
+// In TestDenseFades, two nodes whisper, shout and publish to each other, directly or through relays, while one radio
+// fades: for up to 6 s at a time, at most 0.3 s apart, in one or both directions, and from before the nodes meet.
+// fades_scenes_test.go adds full queues, first publications and resets. The test fails if a message that Flush or
+// Close has confirmed is missing, if a node counts fewer losses than there were, or if a session ends although its
+// nodes were not cut off for Expired. They are cut off while the fades continue and the network delivers no TCP data in
+// one of the two directions, counted from the first ENTER. The network reports that itself: the nodes are not asked.
+//
 // TestACrashIsDetectedWithinAboutASecond checks that this tolerance does not delay the EXIT of a dead peer.
 //
 // TestPacketLoss, in internal/suite/soak, runs the layers and a model of C Zyre on the same network.

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// checkRecovery checks that a and b are connected after the fades, and that neither is still waiting.
+// checkRecovery checks that a and b are connected after the fades.
 func (p *pair) checkRecovery(a, b *account) {
 	_, seesB := a.node.Peer(b.node.ID())
 	_, seesA := b.node.Peer(a.node.ID())
@@ -31,6 +31,7 @@ func (p *pair) checkExits(acc, peer *account) {
 			p.fail("early EXIT: %s reports that of %s at %v, reason %s, but they were cut off for only %v", acc.name, peer.name, s.exit, s.reason, cutOff)
 		}
 		previousExit = s.exit
+		p.hasEndedASession = true
 	}
 }
 
@@ -45,12 +46,18 @@ func firstEnter(s *session, others []*session) time.Duration {
 }
 
 // longestCutOff returns the longest time between from and until for which x and y were cut off. Silence counts
-// only during a spell: at other times, it is the nodes' own.
-func (p *pair) longestCutOff(x, y *station, from, until time.Duration) (longest time.Duration) {
-	for _, s := range p.spells {
-		longest = max(longest, p.contacts.longestSilence(x, y, max(from, s.from), min(until, s.until)))
+// only during a spell: at other times, it is the nodes' own. But a calm that is too short for every connection to
+// retransmit does not end a spell.
+func (p *pair) longestCutOff(x, y *station, from, until time.Duration) time.Duration {
+	const shortestCalm = 2 * time.Second
+	within := func(first, last spell) time.Duration {
+		return p.contacts.longestSilence(x, y, max(from, first.from), min(until, last.until))
 	}
-	return longest
+	first, second := p.spells[0], p.spells[1]
+	if second.from-first.until < shortestCalm {
+		return within(first, second)
+	}
+	return max(within(first, first), within(second, second))
 }
 
 func (acc *account) sessionsWith(peer *account) []*session {

@@ -11,14 +11,16 @@ import (
 type scene struct {
 	name    string
 	arrange func(p *pair)
+	// pinned are seeds that detect a mutant in tester/mutants/fades_test.go. Even a quick run plays them.
+	pinned []uint64
 }
 
 var scenes = []scene{
-	{"light", func(*pair) {}},
-	{"saturating", saturating},
-	{"firstPublications", firstPublications},
-	{"lateEnter", lateEnter},
-	{"flapping", flapping},
+	{"light", func(*pair) {}, []uint64{1}},
+	{"saturating", saturating, []uint64{1}},
+	{"firstPublications", firstPublications, []uint64{1}},
+	{"lateEnter", lateEnter, []uint64{1}},
+	{"flapping", flapping, []uint64{1}},
 }
 
 func lightTraffic(rng *rand.Rand) traffic {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
@@ -22,11 +23,17 @@ const (
 func TestDenseFades(t *testing.T) {
 	for _, s := range scenes {
 		t.Run(s.name, func(t *testing.T) {
-			simulate(t, func(m *mesh) {
+			var pairs, ended, messages int
+			simulateSeeds(t, chooseSeeds(long.Pick[uint64](0, 30), s.pinned...), func(m *mesh) {
 				p := newPair(m)
 				s.arrange(p)
-				p.play()
+				messages += p.play()
+				pairs++
+				if p.hasEndedASession {
+					ended++
+				}
 			})
+			t.Logf("%d pairs have sent %d messages, and a session has ended in %d", pairs, messages, ended)
 		})
 	}
 }
@@ -43,7 +50,9 @@ type pair struct {
 	closeAt time.Duration // when the first of them closes its node; zero for after the recovery
 	// fadesAtEnter moves the second spell forward, to the first ENTER that involves a after the first spell.
 	fadesAtEnter bool
-	contacts     *contacts
+
+	contacts         *contacts
+	hasEndedASession bool // before either of its nodes began to close
 }
 
 // A spell is a series of fades.
@@ -132,8 +141,8 @@ func (p *pair) fade(d direction) {
 	}
 }
 
-// play runs the nodes and their applications, and checks the result.
-func (p *pair) play() {
+// play runs the nodes and their applications, and checks the result. It returns the number of messages.
+func (p *pair) play() int {
 	p.setLinks(p.link)
 	p.contacts = watchContacts(p.mesh)
 	p.scheduleFades(p.spells[0])
@@ -171,6 +180,7 @@ func (p *pair) play() {
 	}
 	p.checkMessages(accounts[0], accounts[1])
 	p.checkMessages(accounts[1], accounts[0])
+	return len(accounts[0].sent) + len(accounts[1].sent)
 }
 
 // moveSpellTo waits for an event between the spells, and lets the second one begin at that moment.

@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -19,7 +20,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed")
-	seeds     = flag.Uint64("seeds", 0, "number of seeds for each variant of each setting; by default 1, or 5 in a long run")
+	seeds     = flag.Uint64("seeds", 0, "number of seeds for each scene, and each variant of each setting; a few by default")
 	verbose   = flag.Bool("log", false, "add the nodes' logs and every segment to the history, and print it even without a failure")
 )
 
@@ -28,11 +29,28 @@ func TestMain(m *testing.M) {
 	hosttest.Main(m)
 }
 
-// simulate calls play with an empty mesh, once for each seed. The test's name is part of the seed, because
-// variants with the same faults would fail together.
+// chooseSeeds returns the seeds that the flags ask for. By default, they are the first count seeds and the pinned ones.
+func chooseSeeds(count uint64, pinned ...uint64) (chosen []uint64) {
+	for i := range cmp.Or(*seeds, count) {
+		chosen = append(chosen, *firstSeed+i)
+	}
+	for _, seed := range pinned {
+		if *seeds == 0 && !slices.Contains(chosen, seed) {
+			chosen = append(chosen, seed)
+		}
+	}
+	return chosen
+}
+
 func simulate(t *testing.T, play func(m *mesh)) {
+	simulateSeeds(t, chooseSeeds(long.Pick[uint64](1, 5)), play)
+}
+
+// simulateSeeds calls play with an empty mesh, once for each seed. The test's name is part of the seed, because
+// variants with the same faults would fail together.
+func simulateSeeds(t *testing.T, seeds []uint64, play func(m *mesh)) {
 	defer virtual.Begin()()
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*seeds, long.Pick[uint64](1, 5)); seed++ {
+	for _, seed := range seeds {
 		hash := fnv.New64a()
 		fmt.Fprint(hash, t.Name(), seed)
 		pattern := "^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"

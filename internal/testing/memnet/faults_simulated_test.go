@@ -125,6 +125,23 @@ func TestResetOneBreaksBothEndsOfOneConnection(t *testing.T) {
 	})
 }
 
+func TestResetDialedSparesTheOtherHostsConnections(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPair(t)
+		dialed, accepted := p.connect()
+		for _, step := range []struct {
+			from, to *Host
+			breaks   bool
+		}{{p.b.host, p.a.host, false}, {p.a.host, p.b.host, true}} {
+			p.net.ResetDialed(step.from, step.to)
+			time.Sleep(time.Second)
+			if dialed.(*conn).HasFailed() != step.breaks || accepted.(*conn).HasFailed() != step.breaks {
+				t.Errorf("after a reset of what %s has dialed, the connection of a must be broken: %t", step.from.name, step.breaks)
+			}
+		}
+	})
+}
+
 func TestARenumberedHostAnswersOnlyAtItsNewAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := New(1)

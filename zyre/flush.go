@@ -148,7 +148,7 @@ func (n *Node) reviewFlush(f *flushCall, unconfirmed func(node.Link) int) {
 		}
 	}
 	f.marks = pending
-	if f.epoch > 0 && !n.mu.topics.holds(now, f, unconfirmed) {
+	if f.epoch > 0 && !n.mu.topics.holds(now, f) {
 		f.epoch = 0
 	}
 	if len(n.mu.fx.Sends)+len(n.mu.fx.Events) > 0 { // a PING, or the exit of a peer that has no room for one

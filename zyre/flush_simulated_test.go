@@ -294,7 +294,7 @@ func TestFlushTakesOneRoundTrip(t *testing.T) {
 	})
 }
 
-func TestFlushSkipsAMemberThatSendsNoFilters(t *testing.T) {
+func TestFlushSucceedsBesideAMemberThatSendsNoFilters(t *testing.T) {
 	withFlushMesh(t, func(m *flushMesh) {
 		addTopicHost(m.lan, "mute", zyre.Config{Discard: true, Groups: []string{naming.TopicGroup}})
 		for _, timeout := range []time.Duration{6 * time.Second, time.Second} {

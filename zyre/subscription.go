@@ -42,7 +42,7 @@ type Publication struct {
 
 	// AfterGap reports that messages from this publisher may be missing before this one, because its
 	// previous session with this node ended without a clean goodbye. Dropped cannot count those messages.
-	// It is also set if the publisher has dropped messages while it waited for this node's filters.
+	// It is also set if the publisher reports that it has dropped messages, which this package never does.
 	// A publisher's crash is reported only if it restarts with the same ID: see [LoadID].
 	AfterGap bool
 }

@@ -22,6 +22,10 @@ import (
 // read into. Smaller runs are copied, so that a queued message cannot pin many times its size.
 const minSharedRun = 16 << 10
 
+// holdDivisor derives the memory for members that have not sent their filters from Limits.QueueBytes. An answer
+// filters what is held under the node's lock, so it has to be less than a whole queue.
+const holdDivisor = 4
+
 // lazyTopics creates the topic driver on first use.
 type lazyTopics struct {
 	mu     sync.Mutex // held while the driver is created
@@ -82,6 +86,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 		requests:      map[ID]*filterRequest{},
 		ownKey:        n.auth.guardOrNil().Self().Key,
 		kick:          make(chan struct{}, 1),
+		engine:        topic.Engine{HoldBytes: n.limits.QueueBytes / holdDivisor},
 	}
 	drain := t.drain
 	n.topics.drain.Store(&drain)
@@ -118,7 +123,11 @@ func (t *topicDriver) observe(ev *Event) {
 	switch {
 	case ev.Kind == Join && ev.Group == naming.TopicGroup:
 		maxMessage := min(t.n.mu.engine.MaxMessage(ev.Peer), t.n.limits.Message)
-		t.engine.Joined(ev.Peer, topic.Member{Name: ev.Name, Owner: t.ownerOf(ev.Peer), MaxMessage: maxMessage})
+		route, _ := t.n.mu.engine.Route(ev.Peer)
+		t.engine.Joined(ev.Peer, topic.Member{
+			Name: ev.Name, Owner: t.ownerOf(ev.Peer, route), MaxMessage: maxMessage,
+			KnowsLabels: route.Preambles, // only go-zyre nodes have these
+		})
 		t.kickFlusher()
 	case ev.Kind == Exit:
 		t.engine.Exited(ev.Peer) // again, because events of the peer may have been observed since addLost
@@ -135,8 +144,7 @@ func (t *topicDriver) observe(ev *Event) {
 }
 
 // ownerOf returns the owner whose budgets a peer uses. The caller holds Node.mu.
-func (t *topicDriver) ownerOf(peer ID) fairshare.Owner {
-	route, _ := t.n.mu.engine.Route(peer)
+func (t *topicDriver) ownerOf(peer ID, route node.Route) fairshare.Owner {
 	addr := route.Remote.Addr()
 	if route.Path == node.Relayed {
 		addr = preamble.RelayedAddr(route.Relay) // the peer's own is derived from its ID, which it can choose

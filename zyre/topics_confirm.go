@@ -12,14 +12,14 @@ import (
 // noEpoch stands for no publication.
 const noEpoch = topic.NoEpoch
 
-// lateAnswerTimeout is how long Flush waits for the filters of a member that has received the request late.
+// lateAnswerTimeout is how long a member stays pending after it has received the request for its filters late.
 const lateAnswerTimeout = 5 * time.Second
 
-// A filterRequest lets Flush tell two kinds of overdue members apart. One that has received the request for
-// its filters, and ignores it, is not a subscriber. One that is unreachable may be.
+// A filterRequest lets a wait for subscribers tell two kinds of overdue members apart. It is pointless to wait for
+// one that has received the request for its filters, and ignores it. One that is unreachable may still answer.
 type filterRequest struct {
 	mark    *node.Mark // nil once the member has confirmed the request
-	waitEnd mono.Time  // Flush waits for an answer at least until then
+	waitEnd mono.Time  // the member is pending at least until then
 }
 
 // startEpoch implements topicHooks.startEpoch.
@@ -30,20 +30,18 @@ func (t *topicDriver) startEpoch() uint64 {
 }
 
 // holds implements topicHooks.holds.
-func (t *topicDriver) holds(now mono.Time, f *flushCall, unconfirmed func(node.Link) int) (isHolding bool) {
+func (t *topicDriver) holds(now mono.Time, f *flushCall) (isHolding bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var losses []*loss
 	t.engine.Backlogs(func(b topic.Backlog) {
-		if b.Epoch >= f.epoch {
-			return
-		}
-		if !b.IsAwaited && t.n.mu.engine.HasStoppedReading(now, b.Peer, f.since) {
+		switch {
+		case b.Epoch >= f.epoch:
+		case t.n.mu.engine.HasStoppedReading(now, b.Peer, f.since):
 			losses = append(losses, &loss{name: b.Name})
-			return
+		default:
+			isHolding = true
 		}
-		t.confirmRequest(now, b, unconfirmed)
-		isHolding = isHolding || !t.ignoresRequest(now, b)
 	})
 	if !isHolding {
 		f.losses = append(f.losses, losses...)
@@ -53,12 +51,12 @@ func (t *topicDriver) holds(now mono.Time, f *flushCall, unconfirmed func(node.L
 
 // confirmRequest finds out whether an awaited member has received the request for its filters. The caller must
 // hold Node.mu, and perform the effects.
-func (t *topicDriver) confirmRequest(now mono.Time, b topic.Backlog, unconfirmed func(node.Link) int) {
+func (t *topicDriver) confirmRequest(now mono.Time, b topic.Backlog) {
 	r := t.requests[b.Peer]
-	if !b.IsAwaited || r == nil || r.mark == nil {
+	if r == nil || r.mark == nil {
 		return
 	}
-	if isDecided, _ := t.n.mu.engine.Confirm(now, r.mark, unconfirmed, &t.n.mu.fx); isDecided {
+	if isDecided, _ := t.n.mu.engine.Confirm(now, r.mark, nil, &t.n.mu.fx); isDecided {
 		r.mark = nil
 	} else {
 		r.waitEnd = now.Add(lateAnswerTimeout)
@@ -69,7 +67,7 @@ func (t *topicDriver) confirmRequest(now mono.Time, b topic.Backlog, unconfirmed
 func (t *topicDriver) pending(now mono.Time) (list []hooks.Pending) {
 	t.mu.Lock()
 	for _, b := range t.engine.Awaited() {
-		t.confirmRequest(now, b, nil)
+		t.confirmRequest(now, b)
 		list = append(list, hooks.Pending{
 			Kind: hooks.PendingFilters, ID: b.Peer, HasHello: true, Name: b.Name, HasRefused: t.ignoresRequest(now, b),
 		})
@@ -85,11 +83,7 @@ func (t *topicDriver) pending(now mono.Time) (list []hooks.Pending) {
 // ignoresRequest reports whether a member could have sent its filters, and has not. The caller must hold Node.mu.
 func (t *topicDriver) ignoresRequest(now mono.Time, b topic.Backlog) bool {
 	r := t.requests[b.Peer]
-	if !b.IsOverdue || r == nil {
-		return b.IsOverdue
-	}
-	isUndelivered := r.mark != nil && r.mark.IsLost()
-	return !isUndelivered && now >= r.waitEnd
+	return b.IsOverdue && (r == nil || now >= r.waitEnd)
 }
 
 // noteSent tells the calls of Flush that the node has accepted w. The caller must hold Node.mu.
@@ -98,8 +92,6 @@ func (t *topicDriver) noteSent(w *topic.Whisper) {
 	switch {
 	case w.Kind == topic.Watch:
 		t.requests[w.To] = &filterRequest{mark: n.mu.engine.MarkWhisper(n.clock.now(), w.To)}
-	case w.Kind == topic.Gap:
-		n.mu.flushes.noteLoss(w.To, w.Name(), w.Epoch)
 	case w.Messages > 0:
 		for _, f := range n.mu.flushes.calls {
 			if w.Epoch < f.epoch {
@@ -109,15 +101,6 @@ func (t *topicDriver) noteSent(w *topic.Whisper) {
 	}
 }
 
-// unsentEpoch returns the epoch of the oldest publication that a peer misses if its backlog is dropped now.
-// The caller must hold Node.mu and mu.
-func (t *topicDriver) unsentEpoch(b topic.Backlog) uint64 {
-	if t.ignoresRequest(t.n.clock.now(), b) {
-		return noEpoch
-	}
-	return b.Epoch
-}
-
 // abandon implements topicHooks.abandon.
 func (t *topicDriver) abandon() {
 	t.mu.Lock()
@@ -125,13 +108,8 @@ func (t *topicDriver) abandon() {
 	var backlogs []topic.Backlog
 	t.engine.Backlogs(func(b topic.Backlog) { backlogs = append(backlogs, b) })
 	for _, b := range backlogs {
-		if epoch := t.unsentEpoch(b); epoch != noEpoch {
-			t.n.mu.flushes.noteLoss(b.Peer, b.Name, epoch)
-		}
-		lost, _ := t.engine.Exited(b.Peer)
-		if !b.IsOverdue {
-			t.counts.lost += uint64(lost)
-			t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, b.Name)
-		}
+		t.n.mu.flushes.noteLoss(b.Peer, b.Name, b.Epoch)
+		t.counts.lost += uint64(t.engine.Exited(b.Peer))
+		t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, b.Name)
 	}
 }

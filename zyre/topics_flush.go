@@ -222,8 +222,8 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 func (t *topicDriver) warn(note node.Note) { t.n.logLimiter.writeAt(slog.LevelWarn, &note) }
 
 // drain rejects further messages, and waits until the node has accepted those that were published. It
-// needs no timeout of its own: the node disconnects a peer that stops reading, and the engine stops
-// waiting for one that does not answer. drain reports false if ctx ends first.
+// needs no timeout of its own: the node disconnects a peer that stops reading, and the engine sends
+// everything to one that does not answer. drain reports false if ctx ends first.
 func (t *topicDriver) drain(ctx context.Context) bool {
 	ended := ctx.Done()
 	var grace <-chan time.Time

@@ -12,7 +12,7 @@ import (
 // until topics are used, so that other programs do not link their code. Guarded by Node.mu.
 type topicHooks struct {
 	owesFilters  bool // a peer has had no room for a change of this node's filters
-	awaitsWindow bool // retained values wait until a peer has confirmed earlier ones
+	awaitsWindow bool // retained values, or messages for an overdue member, wait until a peer has confirmed earlier ones
 
 	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
 	addLost   func(exit *Event) (unsentEpoch uint64)
@@ -25,7 +25,7 @@ type topicHooks struct {
 	// For Flush. holds reports whether a subscriber's outbox has a publication that f waits for.
 	// If not, it has added the subscribers that have stopped reading to f.losses.
 	startEpoch func() uint64
-	holds      func(now mono.Time, f *flushCall, unconfirmed func(node.Link) int) bool
+	holds      func(now mono.Time, f *flushCall) bool
 
 	// For Close.
 	abandon   func()   // drops and counts what the outboxes contain

@@ -66,16 +66,21 @@ func (s *Subscription) reportGap(g *gap) bool {
 func (t *topicDriver) addLost(exit *Event) (unsentEpoch uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	unsentEpoch = t.unsentEpoch(t.engine.Backlog(exit.Peer))
+	unsentEpoch = t.engine.Backlog(exit.Peer).Epoch
 	delete(t.requests, exit.Peer)
-	lost, isSubscriber := t.engine.Exited(exit.Peer)
+	lost := t.engine.Exited(exit.Peer)
 	if slices.Contains(t.n.mu.fx.Truncated, exit.Peer) {
 		t.gaps.add(exit.Peer)
 	}
 	exit.Lost += lost
 	t.counts.lost += uint64(lost)
-	isDraining := t.isClosed && t.n.mu.phase == phaseRunning
-	if isDraining && lost > 0 && isSubscriber && exit.Reason != node.ReasonGoodbye {
+	if lost == 0 || exit.Reason == node.ReasonGoodbye {
+		return unsentEpoch
+	}
+	if t.n.mu.recipients != nil {
+		t.n.mu.recipients.Published(exit.Peer) // none of its messages may have left the outbox
+	}
+	if t.isClosed && t.n.mu.phase == phaseRunning {
 		t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, exit.Name)
 	}
 	return unsentEpoch

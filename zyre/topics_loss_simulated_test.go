@@ -83,37 +83,3 @@ func TestARequestWaitsForAnEarlierSubscribe(t *testing.T) {
 		})
 	}
 }
-
-// The first publication asks for the filters. If an outage delays the answer, only a limited amount is held.
-func TestMessagesThatWereNotHeldAreReportedAsAGap(t *testing.T) {
-	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addStation(lan, "ann", zyre.Config{})
-		bob := addStation(lan, "bob", zyre.Config{})
-		sub, err := bob.Subscribe("a")
-		if err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(time.Second)
-		publish := func(size int) {
-			if err := ann.Publish(t.Context(), "a", make([]byte, size)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		lan.Partition(bob.host)
-		publish(2 << 20)
-		publish(1)
-		lan.Heal()
-		time.Sleep(10 * time.Second)
-		publish(2)
-		publish(3)
-		sizes := []int{2 << 20, 2, 3}
-		for got, err := range sub.Messages(t.Context()) {
-			if err != nil || len(got.Payload) != sizes[0] || got.AfterGap != (sizes[0] == 2) {
-				t.Fatalf("got %d bytes with AfterGap %t, want %d: %v", len(got.Payload), got.AfterGap, sizes[0], err)
-			}
-			if sizes = sizes[1:]; len(sizes) == 0 {
-				break
-			}
-		}
-	})
-}

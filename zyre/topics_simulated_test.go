@@ -272,28 +272,6 @@ func TestAReplyToARequestIsNotMissed(t *testing.T) {
 	})
 }
 
-func TestAMemberThatNeverAnswers(t *testing.T) {
-	withTopicHosts(t, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
-		addTopicHost(lan, "mute", zyre.Config{Groups: []string{naming.TopicGroup}})
-		s := sub.subscribe(t, "a")
-		start := time.Now()
-		pub.publish(t, "a", slices.Repeat([]string{strings.Repeat("x", 100_000)}, 30)...)
-		if took := time.Since(start); took < 5*time.Second || took > 6*time.Second {
-			t.Errorf("publishing took %v", took)
-		}
-		if got := len(readAll(s)); got != 30 || !strings.Contains(pub.log.String(), "has not sent its filters") {
-			t.Errorf("%d messages arrived, and the log has %q", got, pub.log.String())
-		}
-
-		sub.publish(t, "a", "1")
-		canceled, cancel := context.WithCancel(t.Context())
-		cancel()
-		if err := sub.Close(canceled); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(err.Error(), "mute") {
-			t.Errorf("Close returns %v", err)
-		}
-	})
-}
-
 func TestSubscriptionsOutliveAPartitionAndARestart(t *testing.T) {
 	withTopicHosts(t, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		s := sub.subscribe(t, "a")
@@ -338,9 +316,9 @@ func TestWaitSubscribersCountsNodes(t *testing.T) {
 
 func TestPublishResumesWhenTheBlockingPeerExits(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		pub := addTopicHost(lan, "pub", zyre.Config{})
+		pub := addTopicHost(lan, "pub", smallHold)
 		mute := addTopicHost(lan, "mute", zyre.Config{Groups: []string{naming.TopicGroup}})
-		pub.publish(t, "a", strings.Repeat("x", 1<<20)) // fills the outbox for mute, which never sends its filters
+		pub.publish(t, "a", strings.Repeat("x", 2<<20)) // fills the outbox for mute, which never sends its filters
 		time.AfterFunc(time.Second, func() { mute.Close(t.Context()) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()

@@ -6,8 +6,8 @@
 // tree, and appends each message to the outbox of every peer that has a match. The driver whispers
 // the outboxes, so messages that are published in quick succession share a whisper.
 //
-// Until a member has answered, all messages are held for it and filtered afterwards. Otherwise, the
-// first messages of a new publisher would be lost.
+// Until a member has answered, all messages are held for it and filtered afterwards. If the answer is
+// late, it is sent them unfiltered, so nothing is ever dropped: see hold.go.
 //
 // What a member announces affects only that member. It misses the messages that exceed its size limit,
 // and it is sent every message if its filters exceed their budget.

@@ -19,6 +19,9 @@ type Subscriber = any
 //
 // After any input, the driver sends what Outgoing returns, and logs what TakeNotes returns.
 type Engine struct {
+	// HoldBytes is shared by the outboxes of the members that have not sent their filters.
+	HoldBytes int
+
 	local    Tree          // its values are of type use
 	filters  []localFilter // the filters of all subscriptions, sorted, with repetitions
 	serial   uint64        // the serial number of the last filter that was added
@@ -53,15 +56,16 @@ type peer struct {
 	isUnsent bool // is in Engine.unsent
 
 	// The peer as a subscriber.
-	account    *account  // nil unless it is a member
-	maxMessage int       // the largest whisper that it accepts
-	needsWatch bool      // Watch has yet to be sent
-	isAwaited  bool      // is in Engine.awaited; its outbox is unfiltered, and is not sent
-	dueAt      mono.Time // when an awaited peer becomes overdue
-	isOverdue  bool      // nothing waits for it any longer
-	holdLimit  int       // the size at which its outbox is full while it is awaited
-	outbox     outbox
-	lastSearch uint64 // the search that found it last
+	account     *account  // nil unless it is a member
+	maxMessage  int       // the largest whisper that it accepts
+	knowsLabels bool      // it understands VALUE and NEWER, even if it has not sent a serial number yet
+	needsWatch  bool      // Watch has yet to be sent
+	isAwaited   bool      // is in Engine.awaited; its outbox is unfiltered
+	dueAt       mono.Time // when an awaited peer becomes overdue
+	isOverdue   bool      // it is awaited, and its outbox is sent nevertheless
+	linkRoom    int       // bytes that its link takes without delay; valid while it is overdue
+	outbox      outbox
+	lastSearch  uint64 // the search that found it last
 
 	filters        filterSet
 	getsEverything bool // its filters were over a limit, and have been replaced with "#"
@@ -69,15 +73,15 @@ type peer struct {
 	requests requests
 	waiting  waitingValues
 
-	unheld       int    // messages that did not fit in its outbox while it was overdue, or in waiting
-	unheldEpoch  uint64 // the epoch in which the first unheld message was published
-	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
-	skippedTopic string // the topic of the last skipped message
+	droppedClears int    // see letWait
+	skipped       int    // messages that exceeded maxMessage, and have not been noted yet
+	skippedTopic  string // the topic of the last skipped message
 
 	// The peer as a publisher.
 	isWatcher    bool
 	hasSentGap   bool
 	wantsNumbers bool     // it understands lineNumber
+	firstSerial  uint64   // the serial number in the answer to its Watch
 	changes      []change // changes to this node's filters that it has not been sent yet
 	maxLines     int      // in one Filters message; 0 until one has been too large
 }
@@ -98,7 +102,7 @@ const (
 	noteOverworked  = "the nodes of one key or address search retained values too often, and have to wait"
 	noteUnreachable = "a subscriber's limits are too low for any topic message"
 	noteUnsent      = "could not send a topic message"
-	noteOverdue     = "a member of the topic group has not sent its filters, and may miss messages"
+	noteOverdue     = "a member of the topic group has not sent its filters, and is sent every message until it does"
 	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
 
@@ -133,18 +137,17 @@ func (e *Engine) Receive(from zre.ID, frames [][]byte, deliver func(*Route, Run)
 		if !HasRecords(frames[0]) {
 			return
 		}
-		if err := e.published(frames[0], body, deliver); err != nil {
+		if err := e.published(from, frames[0], body, deliver); err != nil {
 			e.note(from, noteMalformed, err.Error())
 		}
 	}
 }
 
 // Exited forgets a peer, including the messages that have not been sent to it. It returns their number.
-// isSubscriber is false if the peer had not sent its filters, and may not have wanted any of them.
-func (e *Engine) Exited(id zre.ID) (lost int, isSubscriber bool) {
+func (e *Engine) Exited(id zre.ID) (lost int) {
 	i, found := e.findPeer(id)
 	if !found {
-		return 0, false
+		return 0
 	}
 	p := e.peers[i]
 	e.peers = slices.Delete(e.peers, i, i+1)
@@ -157,7 +160,7 @@ func (e *Engine) Exited(id zre.ID) (lost int, isSubscriber bool) {
 		e.dropFilters(p)
 		e.closeAccount(p.account)
 	}
-	return p.outbox.total.messages + p.waiting.len() + p.unheld, !p.isAwaited
+	return p.outbox.total.messages + p.waiting.len() + p.droppedClears
 }
 
 func (e *Engine) findPeer(id zre.ID) (index int, found bool) {

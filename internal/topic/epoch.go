@@ -23,8 +23,7 @@ type Backlog struct {
 	Peer      zre.ID
 	Name      string
 	Epoch     uint64 // when the oldest message was published; NoEpoch if there is none
-	IsAwaited bool   // the peer has not sent its filters, and may not want the messages
-	IsOverdue bool   // it should have sent them by now
+	IsOverdue bool   // the peer should have sent its filters by now
 }
 
 // Backlogs calls f for each peer that has a backlog. f must not call the engine.
@@ -53,7 +52,7 @@ func (e *Engine) Backlog(id zre.ID) Backlog {
 }
 
 func (p *peer) backlog() Backlog {
-	b := Backlog{Peer: p.id, Name: p.name, Epoch: NoEpoch, IsAwaited: p.isAwaited, IsOverdue: p.isOverdue}
+	b := Backlog{Peer: p.id, Name: p.name, Epoch: NoEpoch, IsOverdue: p.isOverdue}
 	o := &p.outbox
 	for i := o.popped; i < len(o.batches); i++ {
 		b.Epoch = min(b.Epoch, o.batches[i].label.epoch) // a value that has waited can follow newer messages
@@ -64,16 +63,5 @@ func (p *peer) backlog() Backlog {
 	if first := p.waiting.order.Front(); first != nil {
 		b.Epoch = min(b.Epoch, first.Value.(*waitingValue).epoch)
 	}
-	if p.isAwaited && p.unheld > 0 {
-		b.Epoch = min(b.Epoch, p.unheldEpoch)
-	}
 	return b
-}
-
-// dropUnheld counts messages of an epoch that p will miss.
-func (p *peer) dropUnheld(messages int, epoch uint64) {
-	if p.unheld == 0 {
-		p.unheldEpoch = epoch
-	}
-	p.unheld += messages
 }

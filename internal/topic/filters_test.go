@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -169,29 +168,6 @@ func TestMessagesOfPeersDoNotSearchTheFiltersOfPeers(t *testing.T) {
 	}
 	if notes := p.TakeNotes(); runs != maxRuns || len(notes) != 1 {
 		t.Errorf("%d runs were delivered, with the notes %v", runs, notes)
-	}
-}
-
-func TestHoldsOfOverdueMembersAreLimited(t *testing.T) {
-	p := newPublisher()
-	for range maxOverdueHolds + 3 {
-		p.join("ann", 1<<20)
-	}
-	p.join("bob", 1<<20)
-	p.send()
-	p.publish(nil)
-	p.Tick(mono.Time(0).Add(answerTimeout))
-	if !p.publish(nil) {
-		t.Fatal("an overdue member applies backpressure")
-	}
-	holds := map[string]int{}
-	for _, member := range p.peers {
-		if !member.outbox.isEmpty() {
-			holds[member.name]++
-		}
-	}
-	if holds["ann"] != maxOverdueHolds || holds["bob"] != 1 {
-		t.Errorf("messages are held for %v", holds)
 	}
 }
 

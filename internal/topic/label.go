@@ -3,6 +3,7 @@ package topic
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 )
@@ -17,13 +18,15 @@ const (
 // labelOverhead is the most by which such a frame is longer than Pub.
 const labelOverhead = len(kindValue+"18446744073709551615 18446744073709551615") - len(Pub)
 
+// unknownSerial stands for the serial number in an answer to Watch that the publisher has not received yet.
+const unknownSerial uint64 = math.MaxUint64
+
 type class uint8
 
 const (
 	classPub class = iota
 	classValue
 	classNewer
-	classGap // a Gap message, which has no records
 )
 
 // A label is the first frame of a message with records. The zero label is Pub. With the other classes,
@@ -42,8 +45,6 @@ func (l label) String() string {
 		return fmt.Sprintf("%s%d %d", kindValue, l.after, l.upTo)
 	case classNewer:
 		return fmt.Sprintf("%s%d", kindNewer, l.upTo)
-	case classGap:
-		return Gap
 	}
 	return Pub
 }
@@ -77,12 +78,17 @@ func parseLabel(frame []byte) (l label, err error) {
 	return l, nil
 }
 
-// labelFor completes the label of m for a peer that is not awaited.
+// labelFor completes the label of m for a peer whose messages are not held.
 func (p *peer) labelFor(m *Message, l label) label {
+	takesLabel := p.requests.isNumbered
+	l.upTo = p.requests.latest
+	if p.isAwaited {
+		takesLabel = takesLabel || p.knowsLabels
+		l.upTo = unknownSerial
+	}
 	exceedsLimit := !m.Retained && m.Size()+labelOverhead > p.maxMessage
-	if !p.requests.isNumbered || exceedsLimit {
+	if !takesLabel || exceedsLimit {
 		return label{epoch: l.epoch}
 	}
-	l.upTo = p.requests.latest
 	return l
 }

@@ -150,6 +150,26 @@ func TestAHeldRecordStaysShared(t *testing.T) {
 	}
 }
 
+// A member that never answers cannot make the publisher remember every topic that it has ever had.
+func TestServedTopicsOfAnOverdueMemberAreLimited(t *testing.T) {
+	p := newPublisher()
+	member := p.peer(p.join("ann", 1<<20))
+	p.send()
+	p.Tick(p.Next())
+	for i := range 100 {
+		route, _ := p.Route(fmt.Sprint(i))
+		if err := p.Retain(route, &Message{Payload: []byte("1"), Retained: true}); err != nil {
+			t.Fatal(err)
+		}
+		if i > 0 {
+			p.Withdraw(route.Topic)
+		}
+	}
+	if served := member.requests.served; len(served) > 4 || served["0"] == 0 {
+		t.Errorf("the served topics are %v, want the current one and few others", served)
+	}
+}
+
 func FuzzReceive(f *testing.F) {
 	f.Add([]byte("+a/#\n.\n-a/#\n"), appendRecord(appendRecord(nil, "a/b", []byte("1")), "", nil))
 	f.Fuzz(func(t *testing.T, filters, records []byte) {

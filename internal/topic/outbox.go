@@ -2,7 +2,6 @@ package topic
 
 import (
 	"slices"
-	"strconv"
 )
 
 const (
@@ -11,8 +10,6 @@ const (
 	// outboxSize is the size at which an outbox is full. It only has to cover the time until the
 	// driver runs: the node has a larger queue of its own.
 	outboxSize = 4 * batchSize
-	// holdSize replaces outboxSize until the peer has sent its filters.
-	holdSize = 1 << 20
 	// maxSpare limits the buffers that are kept for later batches.
 	maxSpare = 64
 	// maxIdleBatches is the largest capacity that an empty outbox keeps.
@@ -82,14 +79,6 @@ func (o *outbox) add(m *Message, l label, maxBody int, spare *buffers) {
 	o.openLabel = l
 	o.openTally.count(m)
 	o.bytes += recordOverhead + len(topic) + len(m.Payload)
-}
-
-// addGap appends a Gap message. Its body is the number of missing messages.
-func (o *outbox) addGap(missing int, epoch uint64) {
-	o.seal()
-	body := []byte(strconv.Itoa(missing))
-	o.batches = append(o.batches, batch{label: label{class: classGap, epoch: epoch}, body: body, isShared: true})
-	o.bytes += len(body)
 }
 
 // seal completes the open batch, if there is one.

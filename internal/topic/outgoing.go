@@ -18,7 +18,7 @@ type Whisper struct {
 	Body []byte // the second frame
 
 	Messages int    // how many published messages Body contains
-	Epoch    uint64 // the epoch of these messages, or of the first one that a Gap stands for
+	Epoch    uint64 // the epoch of these messages
 	// DelaysOthers is set if Publish or Close may be waiting for this peer.
 	DelaysOthers bool
 
@@ -45,7 +45,7 @@ func (e *Engine) HasOutgoing() bool { return len(e.unsent) > 0 }
 // are adjacent, and once one of them is blocked, so are the rest.
 func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 	for _, p := range e.unsent {
-		if !p.isAwaited {
+		if !p.isHeld() {
 			e.releaseWaiting(p)
 		}
 		p.isUnsent = false
@@ -56,22 +56,22 @@ func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 			whispers = append(whispers, Whisper{To: p.id, Kind: Filters, Body: body, peer: p, changes: changes})
 		case p.needsWatch:
 			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, Body: []byte(watchNumbered), peer: p})
-		case p.hasBatch():
+		case e.hasBatch(p):
 			for _, b := range p.outbox.next() {
 				whispers = append(whispers, Whisper{
 					To: p.id, Kind: b.label.String(), Body: b.body, Messages: b.messages, Epoch: b.label.epoch,
-					DelaysOthers: b.label.class != classValue || p.isFull() || e.isClosing,
+					DelaysOthers: b.label.class != classValue || e.isFull(p) || e.isClosing,
 					valueBytes:   b.valueBytes, peer: p,
 				})
 			}
+		case p.awaitsLink():
+			e.markPaced(p)
 		}
 	}
 	clear(e.unsent)
 	e.unsent = e.unsent[:0]
 	return whispers
 }
-
-func (p *peer) hasBatch() bool { return !p.isAwaited && !p.outbox.isEmpty() }
 
 // takeChanges removes and encodes as many changes as fit in a message, and at least one. They leave the queue
 // now, so that a later change cannot cancel one that is already in flight.
@@ -101,15 +101,19 @@ func (e *Engine) Sent(now mono.Time, w *Whisper) {
 	case w.Kind == Watch:
 		p.needsWatch = false
 		p.dueAt = now.Add(answerTimeout)
-	case w.Messages > 0, w.Kind == Gap:
+	case w.Messages > 0:
 		p.outbox.pop(e.spareFor(p))
 	}
-	if w.valueBytes > 0 && e.isPresent(p) {
-		p.waiting.unreported += w.valueBytes
+	pacedBytes := w.valueBytes
+	if p.isOverdue {
+		pacedBytes = len(w.Body)
+	}
+	if pacedBytes > 0 && e.isPresent(p) {
+		p.waiting.unreported += pacedBytes
 		e.markPaced(p)
 	}
-	hasValues := p.waiting.len() > 0 && !p.isAwaited
-	if len(p.changes) > 0 || p.needsWatch || p.hasBatch() || hasValues {
+	hasMessages := !p.outbox.isEmpty() || p.waiting.len() > 0
+	if len(p.changes) > 0 || p.needsWatch || (hasMessages && !p.isHeld()) {
 		e.keepUnsent(p)
 	}
 }

@@ -1,7 +1,6 @@
 package topic
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -73,9 +72,20 @@ func (r *requests) serve(topic string, isAwaited bool) (after uint64, isPending 
 	}
 	r.served[topic] = r.latest
 	if isAwaited {
-		r.served[topic] = math.MaxUint64 // its serial numbers are not known yet
+		r.served[topic] = unknownSerial
 	}
 	return after, true
+}
+
+// numberServed records that the values which were queued while the member was awaited are for the filters
+// that it has now sent.
+func (r *requests) numberServed() {
+	if !r.isOpen() {
+		r.served = nil
+	}
+	for topic := range r.served { // in any order
+		r.served[topic] = r.latest
+	}
 }
 
 // requested records that p has a new subscription with one of its filters.

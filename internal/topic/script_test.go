@@ -21,7 +21,8 @@ import (
 //	window PEER BYTES                 the room that the link to the peer has now; unlimited by default
 //	close
 //	nodes TOPIC                       the number of nodes that subscribe
-//	join PEER [MAXMESSAGE], exit PEER
+//	join PEER [MAXMESSAGE], exit PEER a peer whose name begins with "py" runs another implementation
+//	hold BYTES                        Engine.HoldBytes
 //	from PEER KIND "BODY"             a whisper; "_" in KIND stands for a space
 //	block PEER, unblock PEER          the node's queue for the peer is full, or has room again
 //	at TIME, undelivered
@@ -61,6 +62,8 @@ func (s *script) run(line *enginetest.Line) {
 	case "window":
 		name := line.Word()
 		s.windows[name] = line.Number()
+	case "hold":
+		e.HoldBytes = line.Number()
 	case "close":
 		e.Close()
 	case "unsubscribe":
@@ -75,13 +78,14 @@ func (s *script) run(line *enginetest.Line) {
 	case "join":
 		id := line.Node()
 		m := member(enginetest.Name(id))
+		m.KnowsLabels = !strings.HasPrefix(m.Name, "py")
 		if line.More() {
 			m.MaxMessage = line.Number()
 		}
 		s.limits[m.Name] = m.MaxMessage
 		e.Joined(id, m)
 	case "exit":
-		if lost, _ := e.Exited(line.Node()); lost > 0 {
+		if lost := e.Exited(line.Node()); lost > 0 {
 			s.printf("lost %d", lost)
 		}
 	case "from":

@@ -107,11 +107,18 @@ func (s *search) beforeRemoval(values *store, i int) {
 // it accepts every topic. The subscriber matches what it gets anyway.
 func sieve(filters []string) func(topic string) bool {
 	var tree Tree
+	var last string
+	var mayMatch bool
 	return func(topic string) bool {
+		if topic == last {
+			return mayMatch
+		}
 		for _, filter := range filters { // on first use, because usually nothing was held
 			tree.Add(filter, struct{}{})
 		}
 		filters = nil
-		return tree.steps > maxSiftSteps || len(tree.Match(nil, topic)) > 0
+		last = topic
+		mayMatch = tree.steps > maxSiftSteps || len(tree.Match(nil, topic)) > 0
+		return mayMatch
 	}
 }

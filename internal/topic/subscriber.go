@@ -121,6 +121,7 @@ func (e *Engine) watched(from zre.ID, wantsNumbers bool) {
 	}
 	p.isWatcher = true
 	p.wantsNumbers = wantsNumbers
+	p.firstSerial = e.serial
 	for i, f := range e.filters {
 		if i == 0 || f.filter != e.filters[i-1].filter {
 			p.changes = append(p.changes, change{kind: p.additionKind(), filter: f.filter, serial: e.serial})
@@ -145,10 +146,15 @@ func (e *Engine) IsGap(from zre.ID, kind []byte) bool {
 }
 
 // published delivers the records of a message, up to the first malformed run.
-func (e *Engine) published(kind, body []byte, deliver func(*Route, Run)) error {
+func (e *Engine) published(from zre.ID, kind, body []byte, deliver func(*Route, Run)) error {
 	l, err := parseLabel(kind)
 	if err != nil {
 		return err
+	}
+	if l.upTo == unknownSerial {
+		if i, found := e.findPeer(from); found && e.peers[i].isWatcher {
+			l.upTo = e.peers[i].firstSerial // later subscriptions have asked for the values separately
+		}
 	}
 	for runs := 0; len(body) > 0; runs++ {
 		if runs == maxRuns {

@@ -2,6 +2,7 @@ package topic
 
 import (
 	"container/list"
+	"maps"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -22,7 +23,7 @@ type waitingValues struct {
 	byTopic map[string]*list.Element
 
 	room       int  // bytes of values that the link takes without delay
-	unreported int  // bytes of values that the node has accepted since the last call of Pace
+	unreported int  // paced bytes that the node has accepted since the last call of Pace
 	isPaced    bool // the member is in Engine.paced
 }
 
@@ -78,21 +79,21 @@ func (w *waitingValues) keep(isWanted func(topic string) bool) {
 func (e *Engine) letWait(p *peer, v waitingValue) {
 	if p.waiting.len() >= maxWaiting {
 		p.waiting.keep(func(topic string) bool { return e.values.get(topic) != nil })
-		p.dropUnheld(maxWaiting-p.waiting.len(), e.epoch)
+		p.droppedClears += maxWaiting - p.waiting.len()
 	}
 	v.epoch = e.epoch
 	p.waiting.add(v)
 }
 
-func (p *peer) hasRoomForValue() bool {
-	return p.waiting.room > 0 && p.outbox.total.valueBytes < maxQueuedValues && !p.isFull()
+func (e *Engine) hasRoomForValue(p *peer) bool {
+	return p.waiting.room > 0 && p.outbox.total.valueBytes < maxQueuedValues && !e.isFull(p)
 }
 
 // valueChanged sends p a value that was just published, or lets it wait. isNew is true if the topic had
 // no value.
 func (e *Engine) valueChanged(p *peer, m *Message, isNew bool) {
 	w := &p.waiting
-	if w.len() == 0 && p.hasRoomForValue() {
+	if w.len() == 0 && e.hasRoomForValue(p) {
 		e.queueValue(p, m, 0, e.epoch)
 		return
 	}
@@ -110,6 +111,9 @@ func (e *Engine) valueChanged(p *peer, m *Message, isNew bool) {
 func (e *Engine) queueValue(p *peer, m *Message, after, epoch uint64) {
 	if served, isPending := p.requests.serve(m.Topic, p.isAwaited); isPending {
 		after = min(after, served)
+	}
+	if p.isAwaited && len(p.requests.served) > 2*len(e.values.list) { // it may never answer
+		maps.DeleteFunc(p.requests.served, func(topic string, _ uint64) bool { return e.values.get(topic) == nil })
 	}
 	if !p.refuses(m) {
 		p.waiting.room -= m.recordSize()
@@ -162,19 +166,23 @@ func (e *Engine) markPaced(p *peer) {
 	}
 }
 
-// Pace updates how many bytes of values each link has room for. The driver calls it after it has sent
-// what Outgoing returned. window works like node.Engine.Pace. The result is true if a waiting value can
-// now be sent.
+// Pace updates how many bytes each link has room for. The driver calls it after it has sent what Outgoing
+// returned. window works like node.Engine.Pace. The result is true if a waiting value, or a message for an
+// overdue member, can now be sent.
 func (e *Engine) Pace(window func(id zre.ID, sent int) (room int)) (hasOpened bool) {
 	stalled := e.paced[:0]
 	for _, p := range e.paced {
 		w := &p.waiting
-		w.room = window(p.id, w.unreported) - p.outbox.total.valueBytes
+		p.linkRoom = window(p.id, w.unreported)
+		w.room = p.linkRoom - p.outbox.total.valueBytes
 		w.unreported = 0
-		w.isPaced = w.len() > 0 && w.room <= 0
+		w.isPaced = (w.len() > 0 && w.room <= 0) || (p.awaitsLink() && p.linkRoom <= 0)
 		if w.isPaced {
 			stalled = append(stalled, p)
-		} else if w.len() > 0 {
+		}
+		canSendValue := w.len() > 0 && w.room > 0
+		canSendBatch := p.awaitsLink() && p.linkRoom > 0 && !p.isUnsent
+		if canSendValue || canSendBatch {
 			e.markUnsent(p)
 			hasOpened = true
 		}

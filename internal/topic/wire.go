@@ -14,7 +14,7 @@ const (
 	Watch   = Prefix + "WATCH"   // asks for the receiver's filters, now and whenever they change
 	Filters = Prefix + "FILTERS" // lines that add or remove filters of the sender
 	Pub     = Prefix + "PUB"     // records of published messages
-	Gap     = Prefix + "GAP"     // messages are missing here, because the answer to Watch was late
+	Gap     = Prefix + "GAP"     // the publisher has dropped messages here; this package never does
 )
 
 // The lines of Filters begin with one of these.

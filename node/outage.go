@@ -78,6 +78,8 @@ func (p *peer) pathWorkedAt(now mono.Time, cfg *Config) mono.Time {
 	switch {
 	case p.awaitsOnlyCredit() && !ignoresPing:
 		return now
+	case p.isLossless() && b.credit.refusedAt != mono.Never && b.unacked() > 0:
+		return max(reportedAt, b.ledger.progressAt) // no report was owed before a layer sent its message
 	case p.isLossless():
 		return reportedAt // it sends reports on this very connection, even while it does not read
 	case blocksSenders && !givesSigns:

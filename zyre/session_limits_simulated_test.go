@@ -28,6 +28,7 @@ type pair struct {
 	lan           *zyretest.LAN
 	victim, other *station
 	relay         *station // nil unless the path is relayed
+	hub           *station // nil with beacons
 	rest          []*zyretest.Host
 
 	mu     sync.Mutex
@@ -61,7 +62,8 @@ func connectPair(t *testing.T, lan *zyretest.LAN, cfg zyre.Config, path string, 
 		cfg.BeaconPort = -1
 		hub := cfg
 		hub.GossipBind = []string{"tcp://*:5669"}
-		p.rest = append(p.rest, addStation(lan, "hub", hub).host)
+		p.hub = addStation(lan, "hub", hub)
+		p.rest = append(p.rest, p.hub.host)
 		cfg.GossipConnect = []string{"tcp://hub:5669"}
 	}
 	if path == "relay" {
@@ -270,7 +272,8 @@ func TestAPeerThatCrashesExitsWithinAboutASecond(t *testing.T) {
 	})
 }
 
-// The victim accepts nothing, because its application or its network stalls, while the other node shouts.
+// The victim accepts nothing, because its application or its network stalls, while the other node shouts. A
+// network failure ends the session this early only if the shouts have another receiver.
 func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 	small := zyre.Limits{QueueBytes: 64 << 10, EventBytes: 64 << 10}
 	for _, cause := range long.Pick([]string{"application", "both"}, []string{"application", "both", "incoming", "outgoing"}) {
@@ -280,18 +283,11 @@ func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 		}
 		for _, stall := range []time.Duration{inside, node.DefaultSlowPeer + time.Second} {
 			withEveryPair(t, fmt.Sprint(cause, "/", stall), zyre.Config{Limits: small}, func(t *testing.T, p *pair) {
-				began := time.Now()
-				if cause == "application" {
-					p.victim.pauseUntil.Store(new(began.Add(stall)))
-				} else {
-					outages[cause](p)
+				if p.relay == nil && p.hub == nil {
+					p.rest = append(p.rest, addStation(p.lan, "bystander", zyre.Config{}).host)
+					time.Sleep(2 * time.Second)
 				}
-				flows := make(chan *flow)
-				go func() { flows <- shoutBurst(p.other, p.victim) }()
-				time.Sleep(stall)
-				p.lan.Heal()
-				f := <-flows
-				time.Sleep(5 * time.Second)
+				f, began := stallDuringBurst(p, cause, stall)
 				if stall == inside {
 					wantNothingLost(t, p, f, began)
 				} else {
@@ -300,6 +296,49 @@ func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 			})
 		}
 	}
+}
+
+// In the last case, the sender's own link fails, so that disconnecting either member would not help the other.
+func TestAFullQueueThatDelaysNobodySurvivesAnOutage(t *testing.T) {
+	small := zyre.Limits{QueueBytes: 64 << 10, EventBytes: 64 << 10}
+	for _, cause := range variants(t.Name(), "both", "incoming", "outgoing") {
+		withEveryPair(t, cause, zyre.Config{Limits: small}, func(t *testing.T, p *pair) {
+			for _, s := range []*station{p.relay, p.hub} {
+				if s != nil {
+					s.Leave("G")
+				}
+			}
+			time.Sleep(time.Second)
+			f, began := stallDuringBurst(p, cause, justInside)
+			wantNothingLost(t, p, f, began)
+		})
+	}
+	withEveryPair(t, "sender", zyre.Config{Limits: small}, func(t *testing.T, p *pair) {
+		addStation(p.lan, "bystander", zyre.Config{})
+		time.Sleep(2 * time.Second)
+		f, began := stallDuringBurst(p, "sender", justInside)
+		wantNothingLost(t, p, f, began)
+	})
+}
+
+// stallDuringBurst stalls the victim's application, the sender's network, or one of the outages.
+func stallDuringBurst(p *pair, cause string, stall time.Duration) (f *flow, began time.Time) {
+	began = time.Now()
+	switch cause {
+	case "application":
+		p.victim.pauseUntil.Store(new(began.Add(stall)))
+	case "sender":
+		p.lan.Partition(p.other.host)
+	default:
+		outages[cause](p)
+	}
+	flows := make(chan *flow)
+	go func() { flows <- shoutBurst(p.other, p.victim) }()
+	time.Sleep(stall)
+	p.lan.Heal()
+	f = <-flows
+	time.Sleep(5 * time.Second)
+	return f, began
 }
 
 // shoutBurst sends more than the socket buffers of any path hold.

@@ -79,6 +79,9 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if to, ok := p.migrationTarget(now, e.cfg); ok {
 		return to, true
 	}
+	if to, ok := e.restartTarget(now, p); ok {
+		return to, true
+	}
 	if to, ok := e.migrateToHint(now, p); ok {
 		return to, true
 	}

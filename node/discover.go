@@ -32,7 +32,7 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		key = b.Key
 	}
 	switch {
-	case p != nil && e.doubtsRestart(now, p, in):
+	case p != nil && e.doubtsRestart(now, p, in, addr, fx):
 	case p != nil && p.noteBeacon(addr, key, now, e.cfg.beaconTimeout()):
 		p.departure.old.refuteGoodbye(in)
 		e.heardKnownAddr(now, p, addr, key, fx)

@@ -10,7 +10,7 @@ import (
 )
 
 // While a process is paused, its socket collects beacons, and connections overtake them when it continues. An old
-// beacon may start a connection. But if it contradicts a session, it only causes a PING. The answer refutes it.
+// beacon may start a connection. But if it contradicts a session, it first causes a PING. The answer refutes it.
 
 const (
 	// oldBeaconAge is how long a beacon must have waited to count as old. Its sender can restart in that time.
@@ -22,7 +22,7 @@ const (
 // oldBeacons holds what old beacons claim about a peer, until it answers a PING.
 type oldBeacons struct {
 	saidGoodbye  bool
-	hasSuccessor bool // it has restarted at another port, or another node has its own; Engine.successors has that beacon
+	hasSuccessor bool // it is at another endpoint, or another node is at its own; Engine.successors has that beacon
 }
 
 // refuteGoodbye is called for each of the peer's ordinary beacons. A recent one shows that it is running.
@@ -97,13 +97,31 @@ func (e *Engine) doubtsSuccessor(now mono.Time, in *Heard, addr netip.AddrPort) 
 	return true
 }
 
-// doubtsRestart reports whether p's beacon needs confirmation because it has another port, and requests it.
-func (e *Engine) doubtsRestart(now mono.Time, p *peer, in *Heard) bool {
-	if in.age() < oldBeaconAge || in.Beacon.Port == 0 || !p.usesOtherPort(in.Beacon.Port) {
+// doubtsRestart reports whether p's beacon needs confirmation because it has another port, and requests it. A new
+// address with the same port is checked too, but its beacon cannot harm the session.
+func (e *Engine) doubtsRestart(now mono.Time, p *peer, in *Heard, addr netip.AddrPort, fx *Effects) bool {
+	if in.age() < oldBeaconAge || addr.Port() == 0 || !p.isConnected() || p.isIndirect() {
 		return false
 	}
-	e.holdSuccessor(now, p, in)
-	return true
+	hasOtherPort := p.usesOtherPort(addr.Port())
+	if hasOtherPort || !p.mayBeAt(addr) {
+		e.holdSuccessor(now, p, in)
+		p.dial.nextAt = p.dial.nextAt.Min(now.Add(p.answerGrace(e.cfg))) // see restartTarget
+		e.pingOnce(now, p, fx)
+	}
+	return hasOtherPort
+}
+
+// restartTarget returns the endpoint in p's old beacon, and whether to dial a replacement there because p ignores
+// the PING. The next beacon may be a long time away. If the dial fails, the session stays on its mailbox.
+func (e *Engine) restartTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
+	if !p.departure.old.hasSuccessor || !p.isConnected() || p.replacement != nil {
+		return netip.AddrPort{}, false
+	}
+	in := e.successors[p.id]
+	grace := p.answerGrace(e.cfg)
+	isDead := p.isSilentFor(now, grace) && p.pings.isOverdue(now, grace)
+	return netip.AddrPortFrom(in.From.Unmap(), in.Beacon.Port), isDead && in.Beacon.ID == p.id
 }
 
 func (e *Engine) holdSuccessor(now mono.Time, p *peer, in *Heard) {

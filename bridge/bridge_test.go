@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -220,6 +221,37 @@ func TestAFloodCrossesOnce(t *testing.T) {
 	zyretest.Wait(t, func() bool { return b.count() >= len(want) }, "the last shout is missing")
 	if !slices.Equal(b.all(), want) {
 		t.Errorf("%d shouts arrived, want %d, each once and in order", b.count(), len(want))
+	}
+}
+
+// The burst is many times larger than a bridge's buffer.
+func TestABurstOfLargeShoutsCrossesOnce(t *testing.T) {
+	long.Only(t)
+	const count, size = 800, 256 << 10
+	hub := startServer(t, 0)
+	problems := lineWriter(func(line string) { t.Error(line) })
+	cfg := bridge.Config{URL: hub.ClientURL(), Site: "berlin", Groups: []string{"CHAT"}}
+	cfg.Logger = slog.New(slog.NewTextHandler(problems, &slog.HandlerOptions{Level: slog.LevelError}))
+	a := startSite(t, cfg)
+	cfg.Site = "hamburg"
+	b := startSite(t, cfg)
+	zyretest.Wait(t, func() bool { return a.acts() && b.acts() }, "no bridge acts")
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	var sender sync.WaitGroup
+	defer sender.Wait()
+	defer cancel()
+	sender.Go(func() {
+		for i, body := 0, make([]byte, size); i < count; i++ {
+			_ = a.member.Shout(ctx, "CHAT", fmt.Append(nil, i), body) // The receiver notices a failure.
+		}
+	})
+	for next := 0; next < count; {
+		ev, err := b.member.Recv(ctx)
+		check.NoError(t, err)
+		if _, ok := bridge.Origin(ev); ok {
+			check.Equal(t, "shout", string(ev.Frames[0]), fmt.Sprint(next))
+			next++
+		}
 	}
 }
 

@@ -18,7 +18,8 @@ import (
 func (n *Node) Recv(ctx context.Context) (Event, error) { return n.events.Next(ctx) }
 
 // RecvBatch blocks until an event is available, fills buf with the available events in order, and
-// returns their number. buf must not be empty, and should be small enough to process within
+// returns their number. A batch ends early once it has about 256 KiB of content, so a short one does
+// not mean that the queue is empty. buf must not be empty, and should be small enough to process within
 // Config.SlowPeer. RecvBatch returns the same errors as Recv, and never returns both events and an
 // error.
 func (n *Node) RecvBatch(ctx context.Context, buf []Event) (int, error) {

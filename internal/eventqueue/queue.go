@@ -17,6 +17,10 @@ type Event = node.Event
 // ChunkSize is the number of events of a chunk, which then has about 8 KiB.
 const ChunkSize = 64
 
+// maxBatchBytes is the content size at which Recv stops adding events, and at which a chunk of events ends.
+// A receiver that passes events on can thus apply backpressure between batches, however large its buffer is.
+const maxBatchBytes = 256 << 10
+
 // chunk holds several events, or the messages of one read (a run).
 type chunk struct {
 	next        *chunk  // the next newer chunk of the queue; nil in the tail
@@ -152,7 +156,7 @@ func (q *Queue) hasWaiter() bool { return q.waiting.Load() > 0 || q.inRead.Load(
 
 func (q *Queue) append(e *Event) {
 	c := q.tail
-	if c == nil || c.n >= len(c.events) || c.mark != nil {
+	if c == nil || c.n >= len(c.events) || c.bytes >= maxBatchBytes || c.mark != nil {
 		c = chunks.Get().(*chunk)
 		q.link(c)
 	}
@@ -257,7 +261,7 @@ var ErrDiscard = errors.New("zyre: cannot receive events: this node was started 
 
 var errEmptyBuffer = errors.New("zyre: RecvBatch needs a buffer of at least one event")
 
-// Recv waits for an event and fills buf with the available events.
+// Recv waits for an event and fills buf with the available events, up to about maxBatchBytes.
 func (q *Queue) Recv(ctx context.Context, buf []Event) (int, error) {
 	if len(buf) == 0 {
 		return 0, errEmptyBuffer
@@ -319,10 +323,11 @@ func (q *Queue) startWaiting(ctx context.Context) (bool, error) {
 func (q *Queue) fill(buf []Event) (n int) {
 	q.take.Lock()
 	defer q.take.Unlock()
-	for n < len(buf) {
+	for bytes := 0; n < len(buf) && bytes < maxBatchBytes; {
 		if q.cur == nil && !q.takeChunk() {
 			return n
 		}
+		bytes += q.cur.bytes
 		var k int
 		if q.cur.events == nil {
 			k = q.fillFromRun(q.cur, buf[n:])

@@ -220,3 +220,25 @@ func TestQueueDoesNotAllocate(t *testing.T) {
 		t.Fatalf("%v allocations a batch", n)
 	}
 }
+
+func TestABatchOfLargeEventsEndsEarly(t *testing.T) {
+	const count, size = 40, maxBatchBytes / 4
+	for name, put := range map[string]func(*Queue){
+		"events": func(q *Queue) { q.Put(whispers(0, 1, size)) },
+		"runs": func(q *Queue) {
+			run := NewShortRun(1, size)
+			run.SetFrames([][]byte{make([]byte, size)})
+			q.PutRun(run)
+		},
+	} {
+		q := New(1<<20, 1<<30)
+		for range count {
+			put(q)
+		}
+		for range count / 4 {
+			if n, err := q.Recv(t.Context(), make([]Event, count)); n != 4 || err != nil {
+				t.Fatalf("%s: batch of %d, %v; want 4", name, n, err)
+			}
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -33,6 +34,8 @@ type WhisperTo struct {
 	// Batch is the number of the application's messages that a layer has packed into Content.
 	// Event.Lost counts each of them.
 	Batch int
+
+	nodefx.DetailSlot
 }
 
 // ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine does
@@ -88,6 +91,9 @@ func (c *LeaveGroup) String() string { return "leave " + c.Group }
 
 func (c *WhisperTo) String() string {
 	var b strings.Builder
+	if nodefx.DetailsOf(c).IsBehind {
+		b.WriteString("behind ")
+	}
 	b.WriteString("whisper " + short(c.Peer))
 	writeFrames(&b, c.Content)
 	return b.String()

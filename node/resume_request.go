@@ -94,8 +94,8 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 	for m, body := range kept.Last(resent) {
 		p.keepAndSend(now, m, body, e.cfg, &e.ticks, fx)
 	}
-	b.queue.resentMsgs = b.queue.msgs
-	b.queue.resentBytes = b.queue.bytes
+	b.queue.exemptMsgs = b.queue.msgs
+	b.queue.exemptBytes = b.queue.bytes
 	e.totals.retransmitted += uint64(resent)
 }
 

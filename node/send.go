@@ -30,7 +30,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if e.mustWait(now, p, content, size) {
+	if !e.admitAnswer(p, c, size) && e.mustWait(now, p, content, size) {
 		if c.DelaysOthers {
 			e.limitDelay(now, p, size)
 		} else if c.Batch > 0 {
@@ -87,6 +87,7 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 	for _, p := range to {
 		p.countSent(now, 1, &e.ticks)
 		p.mailbox.ledger.noteOwn(m.Content)
+		p.mailbox.ledger.hasShouts = p.mailbox.ledger.hasShouts || m.Kind == zre.KindShout
 		e.spendCredit(p.mailbox, m.Content)
 		if p.keepsMessages() {
 			p.keepAndSend(now, m, body, e.cfg, &e.ticks, fx)

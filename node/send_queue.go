@@ -16,8 +16,9 @@ type sendQueue struct {
 	msgs  int // never negative
 	bytes int // including header frames; never negative
 
-	// The part of them that resuming has put at the start of the queue, which may exceed its limits.
-	resentMsgs, resentBytes int
+	// The part of them that may exceed the limits: resent messages, and answers (see answers.go). Writes count
+	// against it first.
+	exemptMsgs, exemptBytes int
 
 	// A peer can fill the queue with the engine's own messages, which must not count as whispers or shouts.
 	written  int   // the messages that have left the queue; may wrap
@@ -85,7 +86,7 @@ func (q *sendQueue) hasRoom(size int, l *Limits) bool {
 
 // isOverLimit reports whether the queue has no room even for the engine's own messages.
 func (q *sendQueue) isOverLimit(l *Limits) bool {
-	return q.msgs-q.resentMsgs > controlFactor*l.QueueMsgs || q.bytes-q.resentBytes > controlFactor*l.QueueBytes+l.Message
+	return q.msgs-q.exemptMsgs > controlFactor*l.QueueMsgs || q.bytes-q.exemptBytes > controlFactor*l.QueueBytes+l.Message
 }
 
 // wrote removes the messages that the network has accepted.
@@ -93,8 +94,8 @@ func (q *sendQueue) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	q.forgetControls(min(msgs, q.msgs))
 	q.msgs = max(0, q.msgs-msgs)
 	q.bytes = max(0, q.bytes-bytes)
-	q.resentMsgs = max(0, q.resentMsgs-msgs)
-	q.resentBytes = max(0, q.resentBytes-bytes)
+	q.exemptMsgs = max(0, q.exemptMsgs-msgs)
+	q.exemptBytes = max(0, q.exemptBytes-bytes)
 	q.progressAt = now
 	q.hasRefused = q.hasRefused && msgs == 0
 	if msgs == 0 || bytes >= bulkBytes {

@@ -11,7 +11,9 @@ import (
 
 // An application that sends from its event loop receives nothing while the send is blocked. If the peer's
 // application does the same, each waits for the other. The node breaks that deadlock by reading that peer's
-// messages into the reserve of the event queue. Other peers stay paused: reading from them would not help.
+// messages into the reserve of the event queue. With three or more applications, each may wait for the next, so the
+// node also reads from its other peers. But it cannot tell that from a peer that is just stuck, so their messages
+// may only use the memory that Limits.EventBytes has left.
 
 const (
 	noteReserveFull = "the application is blocked sending to a peer whose own messages have filled the event queue and its reserve"
@@ -23,6 +25,7 @@ const (
 type blockers struct {
 	progress uint64 // the last result of Queue.Progress
 	byID     map[ID]*blocker
+	isStuck  bool // one of them has had mayUseReserve
 	// exitsAt has the position of the Exit event for each that may have left messages in the reserve.
 	exitsAt map[ID]*eventqueue.Mark
 }
@@ -39,6 +42,7 @@ func (t *blockers) get(peer ID, progress uint64) *blocker {
 	if progress != t.progress {
 		t.progress = progress
 		t.byID = nil
+		t.isStuck = false
 	}
 	return t.byID[peer]
 }
@@ -62,6 +66,7 @@ func (n *Node) noteBlocker(peer ID) {
 		return
 	}
 	b.mayUseReserve = now >= b.since.Add(stuckTimeout)
+	n.mu.blockers.isStuck = n.mu.blockers.isStuck || b.mayUseReserve
 	if now >= b.exhaustedAt.Add(stuckTimeout) && !b.isReported {
 		b.isReported = true
 		n.warnOfBlocker(peer, noteReserveFull)
@@ -104,23 +109,24 @@ func (n *Node) answersEndedSession(c *node.WhisperTo) bool {
 	return hasExited && !exitAt.IsPassed() && !n.isLayer(c.Content) // layers know of the exit
 }
 
-// readAsBlocker reports whether the connection may add messages to the full queue, because its peer blocks
-// the application.
+// readAsBlocker reports whether the connection may add messages to the full queue, because the application is
+// blocked in a send.
 func (w *peerConn) readAsBlocker(msgs, bytes int) bool {
 	n := w.n
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	b := n.mu.blockers.get(w.peer, n.events.Progress())
-	if b == nil || !b.mayUseReserve {
-		return false
-	}
-	if w.closed || !n.mu.phase.active() {
+	isBlocker := b != nil && b.mayUseReserve
+	mayRead := isBlocker || (n.mu.blockers.isStuck && n.events.FitsBytes(msgs, bytes))
+	if !mayRead || w.closed || !n.mu.phase.active() {
 		return false
 	}
 	n.openReserve()
 	if n.events.FitsReserve(msgs, bytes) && n.events.UseReserve(msgs, bytes) {
 		return true
 	}
-	b.exhaustedAt = b.exhaustedAt.Min(n.clock.now())
+	if isBlocker {
+		b.exhaustedAt = b.exhaustedAt.Min(n.clock.now())
+	}
 	return false
 }

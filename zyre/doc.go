@@ -50,8 +50,8 @@
 // program should set Config.Discard.
 //
 // The loop that reads events may also send, as examples/echo does. Two such loops cannot deadlock until one
-// has fallen behind by 192 MiB or a million messages. If three or more all send to each other, the limit is
-// 64 MiB or 65,536 messages. For more, send from a second goroutine: see [Node.Whisper].
+// has fallen behind by 192 MiB or a million messages, and three or more until one is 64 MiB behind. For more,
+// send from a second goroutine: see [Node.Whisper].
 //
 // A layer is a component that runs on top of a node, such as a service.Mesh, a shared map or a lease.
 // Layers handle their own messages, and [Node.Shutdown] closes them.

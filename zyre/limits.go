@@ -30,6 +30,8 @@ type Limits struct {
 	// without security) that holds much on several connections loses its own first.
 	Unfinished int
 
+	// While the event queue is full, whispers to a peer that this node shouts to may fill its queue to 16
+	// times QueueMsgs and three times QueueBytes, because they may be answers: see [Node.Whisper].
 	QueueMsgs  int // messages queued for one peer: 65,536
 	QueueBytes int // size of the messages queued for one peer: 64 MiB
 
@@ -46,7 +48,9 @@ type Limits struct {
 	//
 	// With or without layers, the node also reads a peer's messages into that reserve if sends to
 	// the peer have been blocked for a second, and the application has received nothing meanwhile:
-	// see [Node.Whisper]. By default, the queue and its reserve together hold 192 MiB.
+	// see [Node.Whisper]. By default, the queue and its reserve together hold 192 MiB. Other peers may
+	// then exceed EventMsgs too, but only while the queue's memory stays within EventBytes, including
+	// the overhead of each message (80 to 300 bytes, for one frame).
 	EventMsgs  int // 65,536
 	EventBytes int // 64 MiB
 

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -39,12 +40,13 @@ type sendScratch struct {
 // and Limits.QueueBytes) or the peer has asked this node to slow down, it blocks until
 // there is room, ctx is done, or the peer exits.
 //
-// Whisper may be called from the loop that receives events. If the peer's program does the
-// same, and both block for a second, each node reads the other's messages into a reserve. With
-// the default Limits, a loop can thus fall behind by 192 MiB or a million messages. If three or
-// more loops all send to each other, the limit is 64 MiB or 65,536 messages. Beyond that, the
-// node logs a warning, and the session ends after Config.SlowPeer. Send from a second goroutine
-// if you need more, or if you cannot let one slow peer delay the loop.
+// Whisper may be called from the loop that receives events. Whispers that answer shouts get room
+// that this node's own shouts cannot take, so programs that shout from a second goroutine can answer
+// each other at any volume. Other loops that block each other for a second read on into a reserve.
+// With the default Limits, each of two loops can thus fall behind by 192 MiB or a million messages,
+// and each of three or more by 64 MiB. Beyond that, the node logs a warning, and the session ends
+// after Config.SlowPeer. Send from a second goroutine if you need more, or if you cannot let one slow
+// peer delay the loop.
 //
 // A peer can exit and reconnect while its messages are still in the reserve. Until the application
 // has received that Exit event, a Whisper to the peer that would block returns ErrUnknownPeer.
@@ -61,6 +63,7 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
 		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
+		nodefx.DetailsOf(&n.mu.scratch.whisper).IsBehind = n.events.IsFull() || n.mu.credit.granting
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false

@@ -53,6 +53,7 @@ func (q *Queue) cancel() {
 		q.events -= k.n
 		q.msgs -= k.msgs
 		q.bytes -= k.bytes
+		q.overhead -= k.overhead
 		for i := k.done; i < k.n; i++ {
 			if k.events[i].Kind != canceled {
 				q.append(&k.events[i])

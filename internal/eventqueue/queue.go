@@ -25,6 +25,7 @@ const maxBatchBytes = 256 << 10
 type chunk struct {
 	next        *chunk  // the next newer chunk of the queue; nil in the tail
 	msgs, bytes int     // whispers and shouts that still count, and the bytes of their content
+	overhead    int     // the memory that its events use besides their content, in bytes
 	n           int     // the number of events
 	done        int     // how many of them were returned; at most n
 	events      []Event // has length ChunkSize; nil in a run
@@ -85,6 +86,7 @@ type Queue struct {
 	head, tail  *chunk
 	msgs, bytes int          // whispers and shouts not returned yet, and the bytes of their content and of the headers of Enter events
 	events      int          // all events not returned yet, and those that were returned from cur
+	overhead    int          // the sum of chunk.overhead
 	nextMark    *Mark        // the next Put attaches it
 	cancelAt    int          // number of events other than messages at which cancel runs
 	room        clock.Signal // broadcast when full ends
@@ -174,6 +176,9 @@ func (q *Queue) append(e *Event) {
 			size += len(name) + len(value)
 		}
 	}
+	overhead := eventOverhead + len(e.Frames)*frameOverhead
+	c.overhead += overhead
+	q.overhead += overhead
 	c.msgs += msgs
 	c.bytes += size
 	q.msgs += msgs
@@ -201,6 +206,8 @@ func (q *Queue) PutRun(run *Run) (wake bool) {
 		return false
 	}
 	q.link(c)
+	c.overhead = c.run.overhead()
+	q.overhead += c.overhead
 	q.events += c.n
 	q.msgs += c.msgs
 	q.bytes += c.bytes
@@ -407,6 +414,7 @@ func (q *Queue) finishRun(c *chunk) {
 	}
 	q.mu.Lock()
 	q.subtract(events, c.msgs, c.bytes)
+	q.overhead -= c.overhead
 	if q.cur == c {
 		q.cur = nil
 	}

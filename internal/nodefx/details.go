@@ -9,6 +9,8 @@ type Details struct {
 	Age time.Duration
 	// Zone is the interface index that the application sees in place of the zone of node.Up.Remote, unless it is 0.
 	Zone int
+	// IsBehind means that the application sends a node.WhisperTo while its event queue is holding up its peers.
+	IsBehind bool
 }
 
 // DetailSlot holds the Details of the value that embeds it.
@@ -16,5 +18,5 @@ type DetailSlot struct{ details Details }
 
 func (s *DetailSlot) inputDetails() *Details { return &s.details }
 
-// DetailsOf returns the Details in a beacon.Packet, node.Heard, node.Up or node.Woke.
+// DetailsOf returns the Details in a beacon.Packet, node.Heard, node.Up, node.Woke or node.WhisperTo.
 func DetailsOf(in interface{ inputDetails() *Details }) *Details { return in.inputDetails() }

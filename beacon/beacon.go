@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/preset"
@@ -55,7 +56,7 @@ type Config struct {
 	// Linux, the kernel reports changes, so Rescan only limits how often they cause a scan.
 	Rescan time.Duration
 	// Logger receives path changes and failures. Repeats of a line are suppressed for a minute at
-	// first, and then with exponential backoff. If nil, nothing is logged.
+	// first, and then with exponential backoff. If nil, warnings go to slog.Default.
 	Logger *slog.Logger
 }
 
@@ -140,13 +141,12 @@ func Open(cfg Config, h Handler) (*Beacon, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Beacon{port: port, rescan: cfg.Rescan, sel: sel, group: group, log: cfg.Logger, handler: h}
+	b := &Beacon{port: port, rescan: cfg.Rescan, sel: sel, group: group, log: defaultlog.Or(cfg.Logger), handler: h}
 	preset.Set(&b.rescan, defaultRescan)
 	b.rescan = max(b.rescan, minRescan)
 	if addr := os.Getenv(multicast4Variable); addr != "" && port > 0 {
 		b.queueLog(logEntry{slog.LevelWarn, multicast4Variable + " is ignored: IPv4 beacons are broadcast", "", addr}, time.Now())
 	}
-	b.log = cmp.Or(b.log, slog.New(slog.DiscardHandler))
 	register(b)
 	return b, nil
 }

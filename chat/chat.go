@@ -191,7 +191,7 @@ func (c *Chat) reportUnreceived() error {
 		return errtext.New(fmt.Sprintf(lost+"were lost: %d; set Options.Dir to send them in the next run", count), zyre.ErrUnconfirmed)
 	case errors.Is(c.closeErr, talk.ErrLatestNotSaved):
 		return errtext.New(fmt.Sprintf(lost+"may be lost: %d", count), zyre.ErrUnconfirmed)
-	case c.logger != nil:
+	default:
 		c.warnOfUnreceived(count)
 	}
 	return nil

@@ -3,7 +3,6 @@ package content
 import (
 	"context"
 	"errors"
-	"log/slog"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -67,11 +66,7 @@ func (c *Content) closeWithNode() {
 func (c *Content) watchCallbacks(opt Options) Options {
 	run := func(name string, f func()) {
 		if err := c.callbacks.Run(f); err != nil {
-			log := c.log
-			if !log.Enabled(context.Background(), slog.LevelError) {
-				log = slog.Default() // A bug in the program must not go unnoticed because it has no logger.
-			}
-			log.Error("content callback failed", "callback", name, "error", err)
+			c.log.Error("content callback failed", "callback", name, "error", err)
 		}
 	}
 	watched := opt

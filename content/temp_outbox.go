@@ -28,11 +28,12 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 		if err != nil || !info.IsDir() || time.Since(info.ModTime()) < tempOutboxGrace {
 			continue
 		}
-		store, err := dirstore.Open(dirstore.Config{Dir: dir, NoWatch: true})
+		cfg := dirstore.Config{Dir: dir, NoWatch: true, Logger: slog.New(slog.DiscardHandler)} // its damage does not matter
+		store, err := dirstore.Open(cfg)
 		if err != nil {
 			continue // it is in use, or belongs to another user
 		}
-		again, err := dirstore.Open(dirstore.Config{Dir: dir, NoWatch: true})
+		again, err := dirstore.Open(cfg)
 		if err == nil {
 			// This system does not support locks, so the owner may still be running.
 			_ = errors.Join(again.Close(), store.Close())

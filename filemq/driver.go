@@ -1,7 +1,6 @@
 package filemq
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/files/packing"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
@@ -69,7 +69,7 @@ func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger, opt 
 	c.engine = e
 	c.notify = notify
 	c.log = log
-	c.log = cmp.Or(c.log, slog.New(slog.DiscardHandler))
+	c.log = defaultlog.Or(c.log)
 	c.clock = clock.Start()
 	c.done = make(chan struct{})
 	c.ctx, c.cancel = context.WithCancel(context.Background())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -167,9 +168,7 @@ func (j *joiner) finish(ctx context.Context, occupied error) (zyre.Identity, err
 }
 
 func (j *joiner) warn(text string) {
-	if j.cfg.Logger != nil {
-		j.cfg.Logger.Warn(text, "directory", string(j.dir))
-	}
+	defaultlog.Or(j.cfg.Logger).Warn(text, "directory", string(j.dir))
 }
 
 // connect starts a node, and returns the key of the inviter that it has found. It ignores other holders of

@@ -1,6 +1,11 @@
 package service
 
-import "time"
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+)
 
 // logWaitAfter is how long a call waits for an instance before the wait is logged.
 const logWaitAfter = 5 * time.Second
@@ -17,15 +22,19 @@ func (m *Mesh) noteWaiting(c *call) {
 		m.mu.Lock()
 		why := waiting.Waits()
 		_, _, ended := waiting.Result()
+		level := slog.LevelWarn
+		if errors.Is(why, ErrBusy) {
+			level = slog.LevelInfo // Calls queue for busy instances in any pool of workers.
+		}
 		allowed := false
 		if why != nil {
-			_, allowed = m.logLimit.Allow(name, time.Now())
+			_, allowed = m.logLimit.Allow(level.String()+name, time.Now())
 		} else if !ended {
 			report.Reset(logWaitAfter) // The instance that has it may still refuse it.
 		}
 		m.mu.Unlock()
 		if allowed {
-			m.log.Load().Warn("a call is waiting for an instance", "service", name, "reason", why)
+			m.log.Load().Log(context.Background(), level, "a call is waiting for an instance", "service", name, "reason", why)
 		}
 	})
 	c.report = report

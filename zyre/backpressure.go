@@ -55,7 +55,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 }
 
 // noteUnread logs why the node reads nothing from its peers. A program that has never received an
-// event has forgotten Config.Discard, and is warned even if it has no logger.
+// event has forgotten Config.Discard.
 func (n *Node) noteUnread() {
 	events, _ := n.events.Size()
 	note := node.Note{
@@ -64,7 +64,6 @@ func (n *Node) noteUnread() {
 	}
 	if !n.events.HasBeenRead() {
 		note.Info = fmt.Sprintf("%d events are queued: call Recv or Events to receive them, or set Config.Discard if the program needs none", events)
-		n.logLimiter.warnOnceByDefault(&note)
 	}
 	n.logLimiter.writeAt(slog.LevelWarn, &note)
 }

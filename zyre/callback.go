@@ -37,10 +37,5 @@ func (l *logLimiter) logCallbackError(fault goroutine.Fault, detail string) {
 	if suppressed > 0 {
 		attrs = append(attrs, slog.Int("suppressed", suppressed))
 	}
-	if l.isConfigured {
-		l.log.LogAttrs(context.Background(), slog.LevelError, text, attrs...)
-		return
-	}
-	// A bug in the program must not go unnoticed because it has no logger. The default one may block.
-	go slog.LogAttrs(context.Background(), slog.LevelError, "zyre: "+text, attrs...)
+	l.log.LogAttrs(context.Background(), slog.LevelError, text, attrs...)
 }

@@ -1,10 +1,8 @@
 package zyre
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -20,22 +18,14 @@ const noteBurst = 3
 
 // logLimiter logs the notes of the engine, each text at a limited rate.
 type logLimiter struct {
-	log          *slog.Logger
-	isConfigured bool // the application has set Config.Logger
-	nodeName     string
+	log *slog.Logger
 
-	mu              sync.Mutex
-	rate            loglimit.Limiter[string] // by text; guarded by mu
-	warnedByDefault []string                 // the texts that warnOnceByDefault has logged; guarded by mu
+	mu   sync.Mutex
+	rate loglimit.Limiter[string] // by text; guarded by mu
 }
 
 func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
-	return &logLimiter{
-		log:          cmp.Or(log, slog.New(slog.DiscardHandler)).With("node", name, "id", id.String()),
-		isConfigured: log != nil,
-		nodeName:     name,
-		rate:         loglimit.Limiter[string]{Burst: noteBurst},
-	}
+	return &logLimiter{log: log.With("node", name, "id", id.String()), rate: loglimit.Limiter[string]{Burst: noteBurst}}
 }
 
 // write logs a note unless its text is too frequent: at level WARN if a person has to
@@ -43,11 +33,9 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
 	switch note.Text {
-	case node.NoteDuplicateID, node.NoteOwnID, naming.NoteSharedID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf:
+	case node.NoteDuplicateID, node.NoteOwnID, naming.NoteSharedID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf,
+		noteReserveFull, noteBlockerLost:
 		level = slog.LevelWarn
-	case noteReserveFull, noteBlockerLost:
-		level = slog.LevelWarn
-		l.warnOnceByDefault(note)
 	}
 	l.writeAt(level, note)
 }
@@ -78,20 +66,4 @@ func (l *logLimiter) writeAt(level slog.Level, note *node.Note) {
 		attrs = append(attrs, slog.Int("suppressed", suppressed))
 	}
 	l.log.LogAttrs(ctx, level, note.Text, attrs...)
-}
-
-// warnOnceByDefault passes a warning to slog.Default if the application has set no Config.Logger.
-// It does so once for each text in the life of the node, and never blocks.
-func (l *logLimiter) warnOnceByDefault(note *node.Note) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.isConfigured || slices.Contains(l.warnedByDefault, note.Text) {
-		return
-	}
-	l.warnedByDefault = append(l.warnedByDefault, note.Text)
-	args := []any{"node", l.nodeName, "info", note.Info}
-	if !note.Peer.IsZero() {
-		args = append(args, "peer", note.Peer.String())
-	}
-	go slog.Warn("zyre: "+note.Text, args...)
 }

@@ -2,6 +2,7 @@ package zyre
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ const interfaceGrace = 5 * time.Second
 // watchInterfaces warns a program without a logger if it has selected an interface that does not appear. Such a
 // node would otherwise find no peers, without any explanation. The caller must hold mu.
 func (n *Node) watchInterfaces() {
-	if n.logLimiter.isConfigured || !n.selective {
+	if n.hasOwnLogger || !n.selective {
 		return
 	}
 	if r := n.beacon.socket.Report(); len(missingInterfaces(&r)) == 0 {
@@ -29,7 +30,7 @@ func (n *Node) watchInterfaces() {
 		}
 		r := n.beacon.socket.Report()
 		if missing := missingInterfaces(&r); len(missing) > 0 {
-			n.logLimiter.warnOnceByDefault(&node.Note{
+			n.logLimiter.writeAt(slog.LevelWarn, &node.Note{
 				Text: "no interface matches " + strings.Join(missing, ", "),
 				Info: fmt.Sprintf("this host has %s: if the selection is mistyped, correct Config.Interface or ZYRE_INTERFACE", interfaceNames(&r)),
 			})

@@ -39,31 +39,32 @@ func (n *Node) Serves(local netip.Addr) bool { return n.serves(local) }
 type Node struct {
 	// Set by Start, before any other goroutine has the node.
 	nodeHooks
-	id          ID
-	name        string
-	cluster     string
-	clock       engineClock           // the engine's time
-	selective   bool                  // the inbox accepts connections only on the chosen interfaces
-	isLeaf      bool                  // Config.Leaf
-	isRelay     bool                  // the node forwards connections between its peers
-	limits      Limits                // Config.Limits, with defaults
-	expired     time.Duration         // Config.Expired, or its default
-	codec       zre.Limits            // the part of limits that the decoder enforces
-	transport   transport             // opens sockets
-	network     Network               // nil for the operating system
-	unfinished  *link.Budget          // for partly received messages
-	dialLimiter *budget.Dials         // orders the dials; may be shared with other nodes
-	auth        *authorizer           // nil without security
-	curve       *link.Curve           // security of every connection; nil without security
-	logLimiter  *logLimiter           // limits the rate of each log message
-	asyncLog    *eventqueue.LogBuffer // buffers lines for Config.Logger
-	events      *eventqueue.Queue     // the events that the application has not received
-	inbox       listener              // accepts the connections of peers
-	handshakes  dialtrace.Handshakes  // those of inbox
-	dials       dialer
-	gossip      *gossipState              // nil without gossip
-	layers      atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place
-	topics      lazyTopics
+	id           ID
+	name         string
+	cluster      string
+	clock        engineClock           // the engine's time
+	selective    bool                  // the inbox accepts connections only on the chosen interfaces
+	isLeaf       bool                  // Config.Leaf
+	isRelay      bool                  // the node forwards connections between its peers
+	limits       Limits                // Config.Limits, with defaults
+	expired      time.Duration         // Config.Expired, or its default
+	codec        zre.Limits            // the part of limits that the decoder enforces
+	transport    transport             // opens sockets
+	network      Network               // nil for the operating system
+	unfinished   *link.Budget          // for partly received messages
+	dialLimiter  *budget.Dials         // orders the dials; may be shared with other nodes
+	auth         *authorizer           // nil without security
+	curve        *link.Curve           // security of every connection; nil without security
+	logLimiter   *logLimiter           // limits the rate of each log message
+	asyncLog     *eventqueue.LogBuffer // buffers lines for Config.Logger
+	hasOwnLogger bool                  // the application has set Config.Logger
+	events       *eventqueue.Queue     // the events that the application has not received
+	inbox        listener              // accepts the connections of peers
+	handshakes   dialtrace.Handshakes  // those of inbox
+	dials        dialer
+	gossip       *gossipState              // nil without gossip
+	layers       atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place
+	topics       lazyTopics
 
 	// These synchronize themselves.
 	life     lifecycle
@@ -122,7 +123,7 @@ type nodeHooks = hooks.Slot[hooks.Node]
 
 // Logger returns the logger of the node, which layers use by default. It writes to Config.Logger
 // with the attributes node and id, and never blocks: if the handler cannot keep up, records are
-// dropped and counted. Without Config.Logger, it discards everything.
+// dropped and counted. Without Config.Logger, it passes warnings and errors to slog.Default.
 func (n *Node) Logger() *slog.Logger { return n.logLimiter.log }
 
 // ID returns the node's ID.

@@ -15,7 +15,7 @@ import (
 // The node calls the functions one at a time and in order, while it holds its internal lock. The
 // functions must return quickly, and must not call the node, except for [Node.Identity] and to stop an
 // Observer or a Handle function. Pass other work to another goroutine. The node detects the following
-// mistakes, and logs them as errors to Config.Logger or else to slog.Default:
+// mistakes, and logs them as errors:
 //
 //   - Calling the node. Methods that send, wait, join, leave, connect or close return
 //     ErrInCallback. Other methods, such as Peers, abort the function with a panic

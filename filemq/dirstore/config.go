@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
@@ -74,7 +75,7 @@ type Config struct {
 	// cannot be read. Until then, OpenReading can open the file.
 	Reading func(is filemq.Entry) (ended func(filemq.SHA256))
 
-	// Logger logs why a file cannot be published. If nil, nothing is logged.
+	// Logger logs why a file cannot be published. If nil, warnings and errors go to slog.Default.
 	Logger *slog.Logger
 
 	configHooks
@@ -91,6 +92,6 @@ func (c Config) withDefaults() Config {
 	preset.Set(&c.Files, DefaultFiles)
 	preset.Set(&c.Deletions, DefaultDeletions)
 	preset.Set(&c.Partials, DefaultPartials)
-	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	c.Logger = defaultlog.Or(c.Logger)
 	return c
 }

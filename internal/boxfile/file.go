@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zre"
@@ -87,7 +88,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 		ended:     make(chan struct{}),
 		turn:      make(chan struct{}, 1),
 		wake:      make(chan struct{}, 1),
-		Log:       slog.Default().With("file", path),
+		Log:       defaultlog.Or(nil).With("file", path),
 	}
 	if watch == nil {
 		f.watch = func(error) {}

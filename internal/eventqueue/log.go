@@ -3,6 +3,8 @@ package eventqueue
 import (
 	"context"
 	"log/slog"
+
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 )
 
 // maxLines is how many lines wait for a Logger that blocks, such as one that writes to
@@ -21,15 +23,12 @@ type LogBuffer struct {
 	missed uint64 // dropped lines that an attribute has reported
 }
 
-// NewLogger returns a logger that passes lines to log without blocking. It is nil if
-// log is nil.
+// NewLogger returns a logger that passes lines to log without blocking. If log is nil, it uses that of
+// package defaultlog.
 func NewLogger(log *slog.Logger) (*slog.Logger, *LogBuffer) {
 	l := &LogBuffer{}
 	l.Callbacks = NewCallbacks(maxLines, l.write)
-	if log == nil {
-		return nil, l
-	}
-	return slog.New(handler{log.Handler(), l}), l
+	return slog.New(handler{defaultlog.Or(log).Handler(), l}), l
 }
 
 // write writes a line and the number of lines dropped before it.

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -189,6 +190,7 @@ func probeConfig(own zyre.Config, endpoint string, isDirect bool) zyre.Config {
 	cfg := zyre.Config{
 		Cluster: own.Cluster, Interface: own.Interface, Network: own.Network, Security: own.Security,
 		BeaconPort: own.BeaconPort, Peers: own.Peers, NoReverse: own.NoReverse,
+		Logger:  slog.New(slog.DiscardHandler), // the chat's own node reports the same problems
 		Headers: map[string]string{Header: version + " " + flagClones, commandHeader: "chat"},
 	}
 	if host, _, err := net.SplitHostPort(own.Listen); err == nil {

@@ -130,7 +130,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	before := p.Who().Name
 	c.people.SetPresence(p.Peer, in.Name, in.Guests)
 	if now := p.Who().Name; model.Fold(now) != model.Fold(before) {
-		c.notice("%s is now called %s.", QuoteName(before), QuoteName(now))
+		c.emitToHost(Event{Kind: Notice, Text: QuoteName(before) + " is now called " + QuoteName(now) + ".", IsRoutine: true})
 	}
 	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"

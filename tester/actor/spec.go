@@ -2,6 +2,7 @@ package actor
 
 import (
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
@@ -76,5 +77,6 @@ func (s *Spec) config() (zyre.Config, error) {
 	return zyre.Config{
 		Name: s.Name, ID: id, Groups: s.Groups, Contest: s.Contest, Interface: s.Interface, BeaconPort: s.BeaconPort,
 		Interval: s.Interval, Evasive: s.Evasive, Expired: s.Expired, Listen: s.Listen, Peers: s.Peers,
+		Logger: slog.New(slog.DiscardHandler), // faults are intended, and the history records their effects
 	}, nil
 }

@@ -5,6 +5,7 @@ package impostor
 import (
 	"context"
 	"crypto/rand"
+	"log/slog"
 	"net/netip"
 	"time"
 
@@ -35,7 +36,7 @@ func (w Where) radio(heard func(zre.Beacon, netip.Addr)) (*beaconer, error) {
 	}
 	r.id[0] |= 1 // the first octet must not be zero
 	var err error
-	r.Beacon, err = beacon.Open(beacon.Config{Port: w.Port, Interface: w.Interface}, r)
+	r.Beacon, err = beacon.Open(beacon.Config{Port: w.Port, Interface: w.Interface, Logger: slog.New(slog.DiscardHandler)}, r)
 	return r, err
 }
 

@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -11,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/zre"
@@ -30,7 +30,7 @@ type AgentConfig struct {
 	// Process starts a program that calls actor.Serve, for nodes that will be killed or
 	// suspended.
 	Process func(sink actor.Sink) (*actor.Process, error)
-	// Logger receives the agent's runs and any rejected controllers. If nil, nothing is logged.
+	// Logger receives the agent's runs and any rejected controllers. If nil, warnings go to slog.Default.
 	Logger *slog.Logger
 	// Ready, if set, is called once the agent is discoverable.
 	Ready func(n *zyre.Node)
@@ -42,7 +42,7 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 	if !IsName(cfg.Name) {
 		return fmt.Errorf("remote: agent name %q: expected 1 to 64 letters, digits, dots, hyphens or underscores", cfg.Name)
 	}
-	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	cfg.Logger = defaultlog.Or(cfg.Logger)
 	if err := cfg.confine(); err != nil {
 		return err
 	}

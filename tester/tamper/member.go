@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"net"
 	"sync"
@@ -71,7 +72,7 @@ func newMember(r *run, i int) (m *member, err error) {
 	if err != nil {
 		return nil, err
 	}
-	m.tap, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, beaconTap{&r.beacons, m})
+	m.tap, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo", Logger: slog.New(slog.DiscardHandler)}, beaconTap{&r.beacons, m})
 	if err != nil {
 		return nil, errors.Join(err, m.proxy.Close())
 	}
@@ -83,7 +84,7 @@ func (m *member) config() (cfg zyre.Config, err error) {
 	cfg = zyre.Config{
 		Name: m.name, ID: m.id, Groups: []string{group}, Headers: map[string]string{mark: m.name},
 		Interface: "lo", BeaconPort: m.port, Interval: interval, Evasive: evasive, Expired: expired,
-		Advertise: []string{"tcp://" + m.proxy.Addr().String()},
+		Advertise: []string{"tcp://" + m.proxy.Addr().String()}, Logger: slog.New(slog.DiscardHandler),
 	}
 	if m.run.cfg.Secure {
 		cfg.Security = &zyre.Security{Secret: "a passphrase for this run only"}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/preset"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -54,7 +55,8 @@ type Config struct {
 	Records, Bytes int
 	// Batch is the maximum number of records per call of Append. The default is DefaultBatch.
 	Batch int
-	// Logger logs problems with reporters and with Sink. The default is Node.Logger.
+	// Logger logs problems with reporters and with Sink. The default is Node.Logger. If that is nil
+	// too, warnings and errors go to slog.Default.
 	Logger *slog.Logger
 }
 
@@ -74,7 +76,7 @@ func (c Config) withDefaults() (Config, error) {
 	preset.Set(&c.Records, DefaultRecords)
 	preset.Set(&c.Bytes, DefaultBytes)
 	preset.Set(&c.Batch, DefaultBatch)
-	c.Logger = cmp.Or(c.Logger, c.Node.Logger, slog.New(slog.DiscardHandler))
+	c.Logger = defaultlog.Or(cmp.Or(c.Logger, c.Node.Logger))
 	if c.Advertise != "" {
 		if _, err := zre.ParseEndpoint(c.Advertise); err != nil {
 			return c, fmt.Errorf("collector: Config.Advertise is %q: expected tcp://host:port: %w", c.Advertise, err)

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"context"
 	"embed"
 	"io/fs"
@@ -13,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -66,7 +66,7 @@ type Page struct {
 
 // New returns a Page. Call Close to stop its goroutines.
 func New(opt Options) *Page {
-	opt.Log = cmp.Or(opt.Log, slog.Default())
+	opt.Log = defaultlog.Or(opt.Log)
 	if opt.Now == nil {
 		opt.Now = time.Now
 	}

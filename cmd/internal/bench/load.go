@@ -27,7 +27,7 @@ func Load(ctx context.Context, out *console.Printer, progress io.Writer, name st
 	}
 	ctx, cancel := context.WithTimeout(ctx, length+meshTime(healthy+unhealthy))
 	defer cancel()
-	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port})
+	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port, Logger: silent})
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (p loadPeers) end(stop func()) {
 // LoadPeers is a child process of Load. It runs nodes until in is closed. They answer whispers if
 // kind is "healthy", and otherwise never read their events.
 func LoadPeers(ctx context.Context, in io.Reader, kind string, nodes, port int) error {
-	cfg := zyre.Config{Name: kind, Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}}
+	cfg := zyre.Config{Name: kind, Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}, Logger: silent}
 	for range nodes {
 		node, err := zyre.Start(ctx, cfg)
 		if err != nil {

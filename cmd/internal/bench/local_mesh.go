@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,12 +48,16 @@ func startMesh(ctx context.Context, n int, group string, secure bool) (*localMes
 	return startPart(ctx, n, n, cfg, group)
 }
 
+// silent is the logger of the nodes, which the benchmarks overload on purpose.
+var silent = slog.New(slog.DiscardHandler)
+
 // startPart starts n nodes of a mesh whose total size is all, using cfg as a template. Other processes start the rest.
 func startPart(ctx context.Context, n, all int, cfg zyre.Config, group string) (*localMesh, error) {
 	m := &localMesh{change: make(chan struct{}, 1)}
 	reading, quit := context.WithCancel(ctx)
 	m.stop = quit
 	cfg.Interface = "lo"
+	cfg.Logger = silent
 	if group != "" {
 		cfg.Groups = []string{group}
 	}

@@ -36,7 +36,7 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 	}
 	ctx, cancel := context.WithTimeout(ctx, length+meshTime(3))
 	defer cancel()
-	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port})
+	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port, Logger: silent})
 	if err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *lifecycle.Chi
 // statistics to out.
 func StormSink(ctx context.Context, in io.Reader, out io.Writer, port int) error {
 	c, err := collector.Start(ctx, collector.Config{
-		Node: zyre.Config{Interface: "lo", BeaconPort: port}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
+		Node: zyre.Config{Interface: "lo", BeaconPort: port, Logger: silent}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
 	})
 	if err != nil {
 		return err

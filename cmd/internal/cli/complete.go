@@ -116,7 +116,7 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 		node, err := zyre.Start(cmd.Context(), zyre.Config{
 			Cluster: cfg.Cluster, Interface: cfg.Interface, BeaconPort: cfg.BeaconPort, Security: cfg.Security,
 			Peers: cfg.Peers, GossipConnect: cfg.GossipConnect, NoReverse: cfg.NoReverse,
-			Headers: map[string]string{lookup.BriefHeader: "complete"}, Discard: true,
+			Headers: map[string]string{lookup.BriefHeader: "complete"}, Discard: true, Logger: cfg.Logger,
 		})
 		if err != nil {
 			return nil, none

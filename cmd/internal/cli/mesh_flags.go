@@ -183,13 +183,12 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		return cfg, err
 	}
 	f.warnPassphrase(&cfg)
-	if cfg.Logger == nil && !f.flags.Changed("log-level") { // the command has turned off the node's own warning
+	if f.LogLevel == "off" && !f.flags.Changed("log-level") { // the command has turned off the node's own warning
 		WarnIfWeak(logs, cfg.Security)
 	}
-	if missing, have := missingInterfaces(cmp.Or(f.Interface, beacon.DefaultSelector())); len(missing) > 0 && cfg.Logger != nil {
+	if missing, have := missingInterfaces(cmp.Or(f.Interface, beacon.DefaultSelector())); len(missing) > 0 {
 		cfg.Logger.Warn("no such interface", "want", strings.Join(missing, ","), "have", strings.Join(have, ","))
 	}
-	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)) // without one, the node warns through slog.Default
 	if f.idFile != "" {
 		cfg.ID, err = zyre.LoadID(f.idFile)
 	}
@@ -211,7 +210,7 @@ func (f *MeshFlags) applyLowPowerDefaults(cfg *zyre.Config) {
 
 // warnPassphrase warns if other nodes may read the same passphrase differently.
 func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
-	if cfg.Logger == nil || cfg.Security == nil {
+	if cfg.Security == nil {
 		return
 	}
 	secret := cfg.Security.Secret
@@ -225,11 +224,11 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	}
 }
 
-// NewLogger returns a logger that writes records of a level and above to w, or nil
-// if the level is off.
+// NewLogger returns a logger that writes records of a level and above to w. The level "off"
+// discards everything.
 func NewLogger(w io.Writer, level string) (*slog.Logger, error) {
 	if level == "off" {
-		return nil, nil
+		return slog.New(slog.DiscardHandler), nil
 	}
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {

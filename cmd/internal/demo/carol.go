@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
@@ -19,7 +20,9 @@ const CarolFlag = "carol"
 func RunCarol(ctx context.Context, out io.Writer, beaconPort int) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, demoTimeout)
 	defer cancel()
-	node, err := zyre.Start(ctx, zyre.Config{Name: carol, Interface: "lo", BeaconPort: beaconPort, Groups: []string{teaGroup}})
+	node, err := zyre.Start(ctx, zyre.Config{
+		Name: carol, Interface: "lo", BeaconPort: beaconPort, Groups: []string{teaGroup}, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		return err
 	}

@@ -179,7 +179,7 @@ func (d *demo) end() {
 	}
 	d.stop()
 	d.watchers.Wait()
-	if err := errors.Join(errs...); err != nil && d.opt.Logger != nil {
+	if err := errors.Join(errs...); err != nil {
 		d.opt.Logger.Warn("cannot shut down the demo cleanly", "err", err)
 	}
 }

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,7 +24,7 @@ const (
 // Options configures Run.
 type Options struct {
 	Pace    time.Duration // the pause after each scene
-	Logger  *slog.Logger  // receives the logs of the nodes; may be nil
+	Logger  *slog.Logger  // receives the logs of the nodes; if nil, they are discarded
 	Command []string      // the arguments that precede CarolFlag when the demo starts its own executable
 }
 
@@ -40,6 +41,7 @@ func CheckPace(pace time.Duration) error {
 func Run(ctx context.Context, out io.Writer, opt Options) error {
 	ctx, cancel := context.WithTimeout(ctx, demoTimeout)
 	defer cancel()
+	opt.Logger = cmp.Or(opt.Logger, slog.New(slog.DiscardHandler))
 	d, err := newDemo(ctx, out, opt)
 	if err != nil {
 		return err

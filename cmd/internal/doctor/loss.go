@@ -3,6 +3,7 @@ package doctor
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net/netip"
 	"slices"
@@ -61,7 +62,8 @@ type probedPeer struct {
 func newLossMeter(port int, selector string) *lossMeter {
 	m := &lossMeter{began: time.Now(), arrivals: map[beaconSource][]time.Duration{}}
 	if port > 0 {
-		m.listener, _ = beacon.Open(beacon.Config{Port: port, Interface: selector}, m) // The node reports errors.
+		cfg := beacon.Config{Port: port, Interface: selector, Logger: slog.New(slog.DiscardHandler)}
+		m.listener, _ = beacon.Open(cfg, m) // The node reports errors.
 	}
 	return m
 }

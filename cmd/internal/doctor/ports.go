@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"log/slog"
 	"maps"
 	"math"
 	"net/netip"
@@ -51,7 +52,8 @@ func listenAround(port int, selector string) *portListener {
 			if p == port || slices.ContainsFunc(e.ports, func(b *beacon.Beacon) bool { return b.Report().Port == p }) {
 				continue
 			}
-			if b, err := beacon.Open(beacon.Config{Port: p, Interface: selector}, portHandler{e, p}); err == nil {
+			cfg := beacon.Config{Port: p, Interface: selector, Logger: slog.New(slog.DiscardHandler)}
+			if b, err := beacon.Open(cfg, portHandler{e, p}); err == nil {
 				e.ports = append(e.ports, b)
 			}
 		}

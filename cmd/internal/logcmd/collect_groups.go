@@ -136,7 +136,7 @@ func recoverSpool(ctx context.Context, db string) error {
 		return err
 	}
 	defer func() { _ = s.file.Close() }() // It is not flushed anyway.
-	log, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
+	log, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return fmt.Errorf("cannot store the lines in %s: %w", s.file.Name(), err)
 	}

@@ -54,7 +54,7 @@ func openLogFile(ctx context.Context, path string, opt sqlite.Options) (store.St
 	if opt.ReadOnly && errors.Is(err, store.ErrReadOnly) {
 		// The file has an older format, or a crash has left it in a state that only a writer can
 		// repair.
-		s, err = sqlite.Open(ctx, path, sqlite.Options{Existing: true})
+		s, err = sqlite.Open(ctx, path, sqlite.Options{Existing: true, Logger: opt.Logger})
 	}
 	if err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -95,7 +96,7 @@ func checkNewName(db, to string) error {
 func moveClosedLog(ctx context.Context, db, to string) error {
 	// The last program to close a log checkpoints the -wal file and removes it. This also recovers
 	// the log of a collector that was killed.
-	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
+	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package meshcmd
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
@@ -32,7 +33,8 @@ func serveAsMember(ctx context.Context, cfg zyre.Config, found func(zyre.GossipF
 	if err != nil {
 		return nil, err
 	}
-	watcher, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{ownHub(node)}, Security: cfg.Security}, found)
+	silent := slog.New(slog.DiscardHandler) // The node reports the same problems.
+	watcher, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{ownHub(node)}, Security: cfg.Security, Logger: silent}, found)
 	if err != nil {
 		return nil, errors.Join(err, lifecycle.Leave(node))
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -33,8 +34,8 @@ type Options struct {
 	// ReadOnly opens existing tables only for reading. Append and Prune return
 	// store.ErrReadOnly.
 	ReadOnly bool
-	// Logger receives warnings, for example about long waits for a lock. If it is nil, nothing is
-	// logged.
+	// Logger receives warnings, for example about long waits for a lock. If it is nil, they go to
+	// slog.Default.
 	Logger *slog.Logger
 }
 
@@ -65,7 +66,7 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	o.Logger = defaultlog.Or(o.Logger)
 	s, err := openPool(ctx, cfg.Copy(), o)
 	if lacksConversion(err) {
 		// No log was written with that conversion, so none needs it.

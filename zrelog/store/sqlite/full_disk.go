@@ -40,7 +40,7 @@ func (s *Store) transact(ctx context.Context, work func(context.Context, *writer
 		if !errors.Is(err, store.ErrFull) {
 			return err
 		}
-		if !s.wasFull.Swap(true) && s.opt.Logger != nil {
+		if !s.wasFull.Swap(true) {
 			s.opt.Logger.Warn("the log is running out of space", "file", s.path, "err", err)
 		}
 		s.checkpoint(ctx)

@@ -36,7 +36,7 @@ func (s *Store) prepareLifetimes(ctx context.Context) {
 	_, _ = w.conn.ExecContext(context.WithoutCancel(ctx), "PRAGMA temp_store = MEMORY") // Most do not need it.
 	w.hasLifetimes = err == nil
 	w.hasTriedLifetimes = err == nil || ctx.Err() == nil
-	if err != nil && ctx.Err() == nil && s.opt.Logger != nil {
+	if err != nil && ctx.Err() == nil {
 		s.opt.Logger.Warn("cannot index the log, so the live page may be slow until the collector is restarted", "err", s.wrapError(err))
 	}
 }

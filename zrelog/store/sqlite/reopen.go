@@ -70,9 +70,7 @@ func setAside(path string, log *slog.Logger) error {
 	if err := os.Rename(path+"-wal", aside); err != nil {
 		return err
 	}
-	if log != nil {
-		log.Warn("the log was moved and its collector was killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
-	}
+	log.Warn("the log was moved and its collector was killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
 	return disk.FlushName(aside)
 }
 
@@ -93,8 +91,6 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 	if err != nil {
 		return nil, fmt.Errorf("%w, and cannot be moved aside: %w", store.ErrCorrupt, err)
 	}
-	if o.Logger != nil {
-		o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)
-	}
+	o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)
 	return newWriter(ctx, path, o)
 }

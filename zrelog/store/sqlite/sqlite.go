@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -38,7 +39,7 @@ type Options struct {
 	// Sync makes Append wait until the data is on disk, so that it also survives a power failure.
 	// This costs a few milliseconds per batch.
 	Sync bool
-	// Logger receives warnings. If it is nil, nothing is logged.
+	// Logger receives warnings. If it is nil, they go to slog.Default.
 	Logger *slog.Logger
 }
 
@@ -70,6 +71,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	if !sqlitefile.Available {
 		return nil, sqlitefile.ErrUnavailable
 	}
+	o.Logger = defaultlog.Or(o.Logger)
 	s := &Store{path: path, opt: o}
 	defer func() {
 		if err != nil {

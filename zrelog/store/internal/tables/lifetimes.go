@@ -149,7 +149,7 @@ func RebuildLifetimes(ctx context.Context, db Reader, exec Exec, log *slog.Logge
 	if err != nil || len(unknown) == 0 {
 		return err
 	}
-	if records, err := CountRecords(ctx, db); err == nil && records >= slowRebuild && log != nil {
+	if records, err := CountRecords(ctx, db); err == nil && records >= slowRebuild {
 		log.Warn("indexing the records that an earlier release has stored", "records", records)
 	}
 	all, err := readLifetimes(ctx, db)

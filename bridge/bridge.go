@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -94,6 +95,9 @@ type Bridge struct {
 // the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options
 // includes nats.SetCustomDialer.
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
+	if err := reentry.Check(node); err != nil {
+		return nil, err
+	}
 	if err := cfg.Check(); err != nil {
 		return nil, fmt.Errorf("bridge: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,6 +36,9 @@ func (b *Bridge) Close(ctx context.Context) error { return b.closeLeaving(ctx, b
 func (b *Bridge) closeWithNode(ctx context.Context) error { return b.closeLeaving(ctx, b.cfg.Groups) }
 
 func (b *Bridge) closeLeaving(ctx context.Context, groups []string) error {
+	if err := reentry.Check(b.node); err != nil {
+		return err
+	}
 	if clock.IsClosed(b.closed) {
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -248,6 +249,9 @@ func (c *Chat) Delete(ctx context.Context, id string) error {
 }
 
 func (c *Chat) checkRunning(ctx context.Context) error {
+	if err := reentry.Check(c.core.Node()); err != nil {
+		return err
+	}
 	if c.core.IsClosed() {
 		return errClosed
 	}

@@ -58,8 +58,8 @@ func (c *Chat) conversation(target talk.Conversation) *Conversation {
 // even after a restart, until [Conversation.Leave]. The name is case-sensitive, and must be 1 to 255 bytes of
 // UTF-8; otherwise the error matches zyre.ErrInvalidGroup.
 func (c *Chat) Join(room string) (*Conversation, error) {
-	if c.core.IsClosed() {
-		return nil, errClosed
+	if err := c.checkRunning(context.Background()); err != nil {
+		return nil, err
 	}
 	if err := c.core.AddRoom(room); err != nil {
 		return nil, c.wrap(err)
@@ -76,10 +76,10 @@ func (c *Chat) Join(room string) (*Conversation, error) {
 // A whole Person.ID means only that person: it never matches the guest of another host or, with Config.Security,
 // another key that uses the ID of their node.
 func (c *Chat) With(names ...string) (*Conversation, error) {
-	switch {
-	case c.core.IsClosed():
-		return nil, errClosed
-	case len(names) == 0:
+	if err := c.checkRunning(context.Background()); err != nil {
+		return nil, err
+	}
+	if len(names) == 0 {
 		return nil, errors.New("chat: a private conversation needs at least one other person: pass their name")
 	}
 	names = slices.Clone(names)
@@ -224,10 +224,10 @@ func (v *Conversation) History(beforeID string, n int) []Message {
 // Leave leaves a room. Its history is stored until it expires, and is available again after [Chat.Join]. For a
 // private conversation, whose people are fixed, the error matches errors.ErrUnsupported.
 func (v *Conversation) Leave() error {
-	switch {
-	case v.chat.core.IsClosed():
-		return errClosed
-	case v.target.Room == "":
+	if err := v.chat.checkRunning(context.Background()); err != nil {
+		return err
+	}
+	if v.target.Room == "" {
 		return errtext.New("chat: a private conversation cannot be left, because its people are fixed", errors.ErrUnsupported)
 	}
 	return v.chat.wrap(v.chat.core.Leave(v.target.Room))

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -50,6 +51,10 @@ type Event struct {
 // copy of its Dir, and then has a new identity after the next Start.
 func (c *Chat) Events(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
+		if err := reentry.Check(c.core.Node()); err != nil {
+			yield(Event{}, err)
+			return
+		}
 		position := c.events.firstUnread()
 		for {
 			ev, err := c.events.next(ctx, &position)

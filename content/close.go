@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -18,6 +19,9 @@ import (
 // When called from a callback in Options, Close returns immediately, and closing continues in the
 // background.
 func (c *Content) Close(ctx context.Context) error {
+	if err := reentry.Check(c.node); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	first := !c.closed
 	c.closed = true

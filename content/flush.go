@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -55,6 +56,9 @@ var errFlushInCallback = errors.New("content: Flush was called from a callback, 
 // If ctx ends first, the error also matches ctx.Err(). After Close, it is [ErrClosed]. Flush fails if it is
 // called from a callback in Options.
 func (c *Content) Flush(ctx context.Context) error {
+	if err := reentry.Check(c.node); err != nil {
+		return err
+	}
 	out := c.outbox.get()
 	switch {
 	case c.ctx.Err() != nil:

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -152,6 +153,9 @@ var ErrNotTaken = errors.New("content: the file was rejected")
 // help. If the roster does not allow the peer to publish that file name, the error also matches
 // roster.ErrDenied.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
+	if err := reentry.Check(c.node); err != nil {
+		return err
+	}
 	if c.ctx.Err() != nil {
 		return ErrClosed
 	}

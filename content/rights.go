@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -131,6 +132,9 @@ func (r *rights) mayKnow(name string) bool {
 
 // checkOwn returns an error that matches access.ErrDenied unless this node may publish a name.
 func (c *Content) checkOwn(name string) error {
+	if err := reentry.Check(c.node); err != nil {
+		return err
+	}
 	err := c.guard.CheckOwn(c.ctx, access.Publish, name)
 	switch {
 	case err == nil:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -86,6 +87,9 @@ func (ctx termContext) Err() error {
 // Close waits up to 1.8 s for the voters. If ctx is done first, it returns ctx.Err(), but the term is
 // still closed.
 func (t *Term) Close(ctx context.Context) error {
+	if err := reentry.Check(t.lease.candidate.mesh.Node()); err != nil {
+		return err
+	}
 	c := t.lease.candidate
 	c.mu.Lock()
 	if c.term == t {

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -34,6 +35,9 @@ var errInTransaction = errors.New("the handler has called Delivery.Begin, which 
 // called more than once. When called from a handler, it returns immediately, and the box closes after
 // the handler returns. [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
+	if err := reentry.Check(b.mesh.Node()); err != nil {
+		return err
+	}
 	b.mu.Lock()
 	first := !b.closing
 	b.closing = true
@@ -178,6 +182,9 @@ const (
 
 // usable returns an error if the box is closed to the caller, or if the call would deadlock.
 func (b *Box) usable(ctx context.Context, need purpose) error {
+	if err := reentry.Check(b.mesh.Node()); err != nil {
+		return err
+	}
 	if hooks.Of(b.mesh).Ended.Err() != nil {
 		return zyre.ErrClosed
 	}

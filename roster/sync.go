@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -23,6 +24,9 @@ import (
 // If ctx ends first, Sync still returns the names, along with an error that matches ctx.Err() and lists
 // the members that are behind. It also fails if the directory cannot be written.
 func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
+	if err := reentry.Check(node); err != nil {
+		return nil, err
+	}
 	x, ok := hooks.Guard(node).Roster().(*exchanger)
 	if !ok {
 		return nil, errors.New("roster: the node has no roster: start it with roster.Start")

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -50,6 +51,9 @@ const (
 // obtain returns the Mesh of a node, which it creates if necessary. The first caller that is not a
 // borrower claims it, and sets its options.
 func obtain(node *zyre.Node, opts Options) (m *Mesh, wasClaimed bool, err error) {
+	if err := reentry.Check(node); err != nil {
+		return nil, false, err
+	}
 	for {
 		known, ok := attached.Load(node)
 		if !ok {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -65,6 +66,9 @@ type lifecycle struct {
 // Close may be called more than once. When called from a handler of the service, it returns
 // immediately, and the calls finish in the background.
 func (s *Service) Close(ctx context.Context) error {
+	if err := reentry.Check(s.mesh.node); err != nil {
+		return err
+	}
 	m := s.mesh
 	caller := goroutine.Current()
 	m.mu.Lock()
@@ -155,6 +159,9 @@ func (m *Mesh) announce(service string) error {
 // Close may be called more than once. When called from a handler, or from the body of a loop over
 // [Mesh.Stream], it returns immediately, and the Mesh closes in the background.
 func (m *Mesh) Close(ctx context.Context) error {
+	if err := reentry.Check(m.node); err != nil {
+		return err
+	}
 	caller := goroutine.Current()
 	m.mu.Lock()
 	first := m.phase == phaseOpen

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
@@ -42,6 +43,9 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // Under a roster's rules, only a member with the keep permission can supply the whole map. If none is
 // online, Open returns with the entries that the connected members are allowed to write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
+	if err := reentry.Check(m.Node()); err != nil {
+		return nil, err
+	}
 	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return nil, fmt.Errorf("map %q: expected a name of 1 to 64 letters, digits, - and _", name)
 	}
@@ -193,6 +197,9 @@ func (sm *Map) abort() error {
 // The errors of writes and watches match zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.
 func (sm *Map) Close(ctx context.Context) error {
+	if err := reentry.Check(sm.node); err != nil {
+		return err
+	}
 	if sm.closing.Swap(true) {
 		return awaitDisk(ctx, sm.reached[member.Closed])
 	}

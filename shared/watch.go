@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -31,6 +32,10 @@ type Change struct {
 // but must not modify them.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
+		if err := reentry.Check(sm.node); err != nil {
+			yield(Change{}, err)
+			return
+		}
 		w := newWatcher(selection{prefix: prefix}, nil)
 		sm.scan(func() { sm.startWatcher(w) })
 		defer sm.endWatcher(w)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
@@ -51,6 +52,9 @@ func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 // If the roster's rules do not allow this member to write the key, Set changes nothing and returns an
 // error that matches roster.ErrDenied.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
+	if err := reentry.Check(sm.node); err != nil {
+		return err
+	}
 	var o setOptions
 	if len(opts) > 0 {
 		o = o.with(opts)
@@ -67,6 +71,9 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 // effect on other replicas. Like [Map.Set], Delete waits until the change is saved to the map's file,
 // if there is one, and is subject to the roster's rules.
 func (sm *Map) Delete(ctx context.Context, key string) error {
+	if err := reentry.Check(sm.node); err != nil {
+		return err
+	}
 	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })
 }

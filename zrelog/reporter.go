@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -185,8 +186,12 @@ func (r *Reporter) Stats() Stats {
 // accept data, up to two minutes. If a collector is still being discovered or connected, Close
 // waits a few seconds for it, so that a program's last lines are not lost. When Close returns, all
 // of the Reporter's goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close,
-// and limits the wait with its context.
-func (r *Reporter) Close() { r.closeBy(time.Time{}) }
+// and limits the wait with its context. In a Handle function or Observer, Close only logs that mistake.
+func (r *Reporter) Close() {
+	if reentry.Check(r.node) == nil {
+		r.closeBy(time.Time{})
+	}
+}
 
 // closeBy is Close for a caller that has a deadline, unless that is zero.
 func (r *Reporter) closeBy(deadline time.Time) {

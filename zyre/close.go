@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,12 +67,13 @@ type lifecycle struct {
 // a program that must not lose messages keeps receiving until it gets ErrClosed. [Node.Peers]
 // and similar methods return the final state.
 //
-// If the deadline of ctx passes first, Close stops waiting. If ctx is canceled, before or
-// during the call, Close still spends up to a second delivering queued messages, and half a
-// second more if published messages are waiting to be sent. You can therefore pass a context
-// that signal.NotifyContext has already canceled. The node is stopped in either case. If that
-// drops messages, the error matches both ctx.Err() and ErrUnconfirmed, and Stats.Lost counts
-// them. Otherwise, Close returns ctx.Err() itself after a deadline, and nil after a cancellation.
+// If the deadline of ctx passes during the call, Close stops waiting. If ctx is canceled, before
+// or during the call, Close still spends up to a second delivering queued messages, and half a
+// second more if published messages are waiting to be sent. A deadline that has passed before the
+// call counts as a cancellation. You can therefore pass the context that has ended your program's
+// work. The node is stopped in either case. If that drops messages, the error matches both ctx.Err()
+// and ErrUnconfirmed, and Stats.Lost counts them. Otherwise, Close returns ctx.Err() itself after a
+// deadline, and nil after a cancellation.
 //
 // Close may be called repeatedly and concurrently: every call waits until the node has stopped,
 // and only the first returns ErrUnconfirmed.
@@ -82,6 +84,8 @@ func (n *Node) Close(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
+	given := ctx
+	ctx = cancelIfExpired(ctx)
 	first := !n.life.closeCalled.Swap(true)
 	isDrained := n.drainTopics(ctx)
 	isFlushed := n.close(ctx)
@@ -91,7 +95,7 @@ func (n *Node) Close(ctx context.Context) error {
 			if isDrained && isFlushed {
 				return lost
 			}
-			return fmt.Errorf("%w: %w", ctx.Err(), lost)
+			return fmt.Errorf("%w: %w", cmp.Or(given.Err(), ctx.Err()), lost)
 		}
 	}
 	onlyGoodbyeWasLeft := lost == nil && errors.Is(ctx.Err(), context.Canceled)
@@ -99,6 +103,24 @@ func (n *Node) Close(ctx context.Context) error {
 		return nil
 	}
 	return ctx.Err()
+}
+
+// closingKey marks the contexts that cancelIfExpired has returned.
+type closingKey struct{}
+
+// cancelIfExpired replaces a context whose deadline has passed with a canceled one. That deadline was
+// meant for earlier work, as with a deferred Close. It checks only once, so that a deadline that passes
+// while Shutdown closes the layers also ends the Close that follows.
+func cancelIfExpired(ctx context.Context) context.Context {
+	if ctx.Value(closingKey{}) != nil {
+		return ctx
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) <= 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
+		cancel()
+	}
+	return context.WithValue(ctx, closingKey{}, true)
 }
 
 // close stops the node, and reports false if ctx has cut that short.

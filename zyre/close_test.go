@@ -3,7 +3,6 @@ package zyre
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -13,12 +12,17 @@ import (
 // Messages that were queued before Close arrive, and then GOODBYE, even if the context
 // that Close gets is canceled.
 func TestCloseFlushes(t *testing.T) {
-	for _, canceled := range []bool{false, true} {
-		t.Run(fmt.Sprint("canceled ", canceled), func(t *testing.T) { closeFlushes(t, canceled) })
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
+	expired, cancel := context.WithDeadline(context.Background(), time.Time{})
+	defer cancel()
+	for name, ctx := range map[string]context.Context{"live": context.Background(), "canceled": canceled, "expired": expired} {
+		t.Run("Close/"+name, func(t *testing.T) { closeFlushes(ctx, t, (*Node).Close) })
+		t.Run("Shutdown/"+name, func(t *testing.T) { closeFlushes(ctx, t, (*Node).Shutdown) })
 	}
 }
 
-func closeFlushes(t *testing.T, canceled bool) {
+func closeFlushes(ctx context.Context, t *testing.T, stop func(*Node, context.Context) error) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
@@ -28,12 +32,7 @@ func closeFlushes(t *testing.T, canceled bool) {
 		for i := range uint64(messages) {
 			send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 1024)))
 		}
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		if canceled {
-			cancel()
-		}
-		send(t, alice.Close(ctx))
+		send(t, stop(alice, ctx))
 		drain(t, alice, bob, 0, messages)
 		if exit := awaitEvent(t, bob, Exit, alice); exit.Reason != ReasonGoodbye {
 			t.Errorf("EXIT is %s", &exit)
@@ -83,7 +82,7 @@ func TestCloseIsBounded(t *testing.T) {
 	}{
 		{"by itself", 0, 32 * time.Second, ErrUnconfirmed},
 		{"by its context", 100 * time.Millisecond, 100 * time.Millisecond, context.DeadlineExceeded},
-		{"by a context that has ended", -1, 0, context.DeadlineExceeded},
+		{"by a context that has ended", -1, flushTimeout, context.DeadlineExceeded},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

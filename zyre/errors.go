@@ -34,7 +34,7 @@ var (
 	// ErrSlowPeer means that the outgoing queue to a peer is full. Methods that block return it
 	// only once their context is done, and the error then also matches the context's error.
 	ErrSlowPeer = node.ErrSlowPeer
-	// ErrInCallback means that a Handle function or an Observer called the node,
-	// which would deadlock. Any method that returns an error may return it.
+	// ErrInCallback means that a Handle function or an Observer called the node or one of its
+	// layers, which would freeze the node. Any method that returns an error may return it.
 	ErrInCallback = errors.New("zyre: a Handle function or Observer must not call the node: call it from another goroutine")
 )

@@ -18,8 +18,9 @@ import (
 // mistakes, and logs them as errors:
 //
 //   - Calling the node. Methods that send, wait, join, leave, connect or close return
-//     ErrInCallback. Other methods, such as Peers, abort the function with a panic
-//     that the node recovers. The node keeps running.
+//     ErrInCallback, and so do those of the node's layers, such as service.Mesh.Call. Other
+//     methods, such as Peers, abort the function with a panic that the node recovers. The
+//     node keeps running.
 //   - Panicking. The node recovers and keeps running.
 //   - Blocking for more than a second or two. The node is frozen, and even Close
 //     waits, until the function returns.

@@ -61,14 +61,14 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // application's endpoints send new remote calls to other instances, if there are any. Open maps and other
 // layers before the endpoints whose handlers use them.
 //
-// When the deadline of ctx passes, the remaining layers abort their work. If the node drops messages
-// because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
+// If the deadline of ctx passes during the call, the remaining layers abort their work. If the node drops
+// messages because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
 //
-// If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit, so you
-// can pass a context that signal.NotifyContext has already canceled. The layers have two seconds in
-// total to close. After that, Shutdown aborts the layer that is still closing, and gives the remaining
-// layers another two seconds. Finally, the node delivers its queued messages, as Close does with a
-// canceled context.
+// If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit. A deadline
+// that has passed before the call counts as a cancellation. You can therefore defer Shutdown with the
+// context that ends your program's work. The layers have two seconds in total to close. After that,
+// Shutdown aborts the layer that is still closing, and gives the remaining layers another two seconds.
+// Finally, the node delivers its queued messages, as Close does with a canceled context.
 //
 // If an aborted layer does not return within a second, Shutdown leaves it running, and reports it in
 // the error.
@@ -86,11 +86,13 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	}
 	s := &n.teardown
 	inCallback := s.closers.Inside() || hooks.LayersOf(&n.nodeHooks).InCallback()
+	given := ctx
+	ctx = cancelIfExpired(ctx)
 	first := false
 	s.once.Do(func() {
 		first = true
 		hooks.LayersOf(&n.nodeHooks).IsClosing.Store(true)
-		s.start(ctx, n)
+		s.start(ctx, given, n)
 	})
 	if inCallback {
 		go s.enforce(ctx, first)
@@ -119,8 +121,8 @@ type teardown struct {
 	err         error // set before done is closed
 }
 
-// start closes the layers and the node in the background.
-func (s *teardown) start(ctx context.Context, n *Node) {
+// start closes the layers and the node in the background. ctx is the result of cancelIfExpired for given.
+func (s *teardown) start(ctx, given context.Context, n *Node) {
 	var layerCtx, nodeCtx context.Context
 	layerCtx, s.abortLayers = context.WithCancelCause(context.WithoutCancel(ctx))
 	nodeCtx, s.abortNode = context.WithCancel(ctx)
@@ -137,6 +139,9 @@ func (s *teardown) start(ctx context.Context, n *Node) {
 		s.err = s.closeLayers(layerCtx, n)
 		if err := n.Close(nodeCtx); err != nil {
 			s.err = errors.Join(s.err, fmt.Errorf("zyre: closing the node: %w", err))
+		}
+		if errors.Is(s.err, context.Canceled) && errors.Is(given.Err(), context.DeadlineExceeded) {
+			s.err = errtext.New(s.err.Error(), s.err, given.Err())
 		}
 	}()
 }
@@ -166,7 +171,7 @@ func (s *teardown) enforce(ctx context.Context, first bool) {
 	s.abortLayers(errGraceOver)
 }
 
-var errGraceOver = errtext.New("the grace period after cancellation has ended; pass a context with a deadline to allow more time", context.Canceled)
+var errGraceOver = errtext.New("the grace period after the end of the context is over; pass a new context with a deadline to allow more time", context.Canceled)
 
 func (s *teardown) awaitGrace() {
 	select {

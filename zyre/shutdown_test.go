@@ -103,6 +103,8 @@ func TestShutdownContextOfLayers(t *testing.T) {
 	}{
 		"deadline":              {5 * time.Second, never, never, 5 * time.Second, context.DeadlineExceeded},
 		"canceled before":       {never, 0, never, 2 * time.Second, context.Canceled},
+		"expired before":        {0, never, never, 2 * time.Second, context.DeadlineExceeded},
+		"expired second call":   {never, never, 0, 2 * time.Second, context.Canceled},
 		"canceled during":       {never, time.Minute, never, time.Minute + 2*time.Second, context.Canceled},
 		"deadline within grace": {time.Second, 0, never, time.Second, context.DeadlineExceeded},
 		"second call":           {never, never, 3 * time.Second, 3 * time.Second, context.Canceled},
@@ -131,6 +133,30 @@ func TestShutdownContextOfLayers(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestADeadlineDuringShutdownLeavesTheNodeNoGrace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		bob := l.start(t, Config{Name: "bob", Limits: small, BeaconPort: -1})
+		alice := l.start(t, Config{Name: "alice", Peers: bob.Endpoints()})
+		awaitConnected(t, alice, bob)
+		for i := range uint64(1000) {
+			send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 1024)))
+		}
+		alice.OnShutdown("slow", func(ctx context.Context) error {
+			<-ctx.Done()
+			return nil
+		})
+		const timeout = 3 * time.Second
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
+		defer cancel()
+		began := time.Now()
+		err := alice.Shutdown(ctx)
+		if took := time.Since(began); took != timeout || !errors.Is(err, ErrUnconfirmed) || !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("Shutdown returned %v after %v", err, took)
+		}
+	})
 }
 
 func TestShutdownAbandonsLayersThatHang(t *testing.T) {

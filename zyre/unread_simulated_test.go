@@ -61,11 +61,10 @@ func TestUnreadEventsAreLogged(t *testing.T) {
 		name      string
 		hasLogger bool
 		received  int
-		byDefault int // warnings that go to slog.Default
 	}{
 		{name: "with a logger", hasLogger: true},
 		{name: "with a logger, in a program that reads events", hasLogger: true, received: 1},
-		{name: "without a logger", byDefault: 1},
+		{name: "without a logger"},
 		{name: "without a logger, in a program that reads events", received: 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -80,10 +79,8 @@ func TestUnreadEventsAreLogged(t *testing.T) {
 				}
 				overfill(lan, logger, c.received)
 				check.Equal(t, "Config.Logger has a warning", len(own) > 0, c.hasLogger)
-				check.Equal(t, "it advises Recv", own.warningsAboutDiscard() > 0, c.hasLogger && c.received == 0)
-				if n := standard.warningsAboutDiscard(); n != c.byDefault {
-					t.Errorf("slog.Default has %d warnings, want %d", n, c.byDefault)
-				}
+				check.Equal(t, "slog.Default has a warning", len(standard) > 0, !c.hasLogger)
+				check.Equal(t, "it advises Recv", own.warningsAboutDiscard()+standard.warningsAboutDiscard() > 0, c.received == 0)
 			})
 		})
 	}

@@ -1,9 +1,12 @@
 package hosttest
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
+	"io"
 	"log"
 	"os"
 	"os/exec"
@@ -28,7 +31,19 @@ var (
 // Main is the TestMain of a package. It runs the tests with Isolate, fails if they leak goroutines, and exits.
 func Main(m *testing.M, ignored ...goleak.Option) {
 	speedUp()
+	log.SetOutput(quietLog{log.Writer()})
 	goleak.VerifyTestMain(isolatedTests{m}, ignored...)
+}
+
+// quietLog drops the warnings of nodes without a logger, unless the tests run with -v. Most tests cause them on
+// purpose, and they would bury a failure.
+type quietLog struct{ io.Writer }
+
+func (l quietLog) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte(" WARN zyre: ")) && flag.Parsed() && !testing.Verbose() {
+		return len(line), nil
+	}
+	return l.Writer.Write(line)
 }
 
 type isolatedTests struct{ m *testing.M }

@@ -67,7 +67,7 @@ func (p *peer) resumeDeadline(t timing) mono.Time {
 		return p.graceStart(lostAt).Add(grace)
 	}
 	outageBegan := lostAt.Min(p.outageBeganBy(p.liveness.lastHeard, t))
-	return max(lostAt.Add(grace), outageBegan.Add(p.outageTimeout(t.cfg)))
+	return max(lostAt.Add(grace), p.extendForContact(outageBegan.Add(p.outageTimeout(t.cfg)), t.cfg))
 }
 
 // inboundDeadline returns by when p must replace its lost connection to us, or mono.Never. The session
@@ -75,7 +75,7 @@ func (p *peer) resumeDeadline(t timing) mono.Time {
 func (p *peer) inboundDeadline(cfg *Config) mono.Time {
 	lostAt := p.recv.linkLostAt
 	if p.outlastsOutages() {
-		return lostAt.Add(p.outageTimeout(cfg))
+		return p.extendForContact(lostAt.Add(p.outageTimeout(cfg)), cfg)
 	}
 	if p.hello.unconfirmed {
 		return lostAt.Add(inboundGrace)

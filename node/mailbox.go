@@ -52,6 +52,7 @@ type mailbox struct {
 	progressReportedAt mono.Time // when the peer last reported that our bytes are arriving
 	readingReportedAt  mono.Time // when the peer last reported that its application is reading
 	outageExtendedAt   mono.Time // when a tick last found the network to the peer down
+	outageContactAt    mono.Time // peer.contactAt at that tick, in a lossless session
 
 	delayedOthersAt mono.Time // when a message for other peers last had to wait for this one; longAgo before the first
 
@@ -71,6 +72,7 @@ func newMailbox(now mono.Time, link Link, endpoints []zre.Endpoint) *mailbox {
 		progressReportedAt: longAgo,
 		readingReportedAt:  longAgo,
 		outageExtendedAt:   longAgo,
+		outageContactAt:    longAgo,
 		delayedOthersAt:    longAgo,
 		ackReportedAt:      longAgo,
 		movingReportedAt:   longAgo,
@@ -112,6 +114,7 @@ func (b *mailbox) stallDeadline(cfg *Config) mono.Time {
 	afterReports := b.progressReportedAt.Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
 	// The queue of a slow reader may have been stalled long before the outage.
 	outageEnd := max(stalledAt, b.readingReportedAt).Add(cfg.Expired + cfg.Evasive)
+	outageEnd = extendUpTo(outageEnd, b.outageContactAt.Add(cfg.Expired+cfg.Evasive), cfg)
 	afterOutage := b.outageExtendedAt.Add(cfg.SlowPeer).Min(outageEnd)
 	return max(stalledAt.Add(cfg.SlowPeer), afterReports, afterOutage)
 }

@@ -102,7 +102,7 @@ func (p *peer) shift(late time.Duration) {
 		x.handover.candidate.shift(late)
 		shift(late, &x.handover.dueAt)
 	}
-	shift(late, &p.dial.lastAt, &p.dial.nextAt, &p.hello.sentAt, &p.hello.mayEnterAt)
+	shift(late, &p.dial.lastAt, &p.dial.nextAt, &p.hello.sentAt)
 	p.recv.shift(late)
 }
 
@@ -116,7 +116,7 @@ func (a *addresses) shift(late time.Duration) {
 }
 
 func (l *liveness) shift(late time.Duration) {
-	shift(late, &l.lastHeard, &l.lastBeacon, &l.keepAliveAt, &l.mailboxSuspectSince, &l.check.startedAt, &l.check.answeredAt)
+	shift(late, &l.lastHeard, &l.lastBeacon, &l.lastContact, &l.keepAliveAt, &l.mailboxSuspectSince, &l.check.startedAt, &l.check.answeredAt)
 }
 
 func (t *pingTracker) shift(late time.Duration) {
@@ -141,7 +141,7 @@ func (b *mailbox) shift(late time.Duration) {
 		b.queue.shift(late)
 		shift(late, &b.dialedAt, &b.progressReportedAt, &b.readingReportedAt, &b.outageExtendedAt, &b.ledger.futile.since)
 		shift(late, &b.ackReportedAt, &b.ackAwaitedSince, &b.movingReportedAt, &b.ledger.progressAt, &b.ledger.outageSeenAt)
-		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline, &b.delayedOthersAt)
+		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline, &b.delayedOthersAt, &b.outageContactAt)
 		if b.latestWindow != nil {
 			shift(late, &b.latestWindow.probedAt)
 		}

@@ -45,6 +45,7 @@ func (p *peer) handleAck(now mono.Time, text string, cfg *Config) {
 		return
 	}
 	b.awaitsResumeAck = false
+	p.pings.mayBeStale = false
 	p.acknowledged(now, received, cfg)
 	if strings.HasSuffix(text, progressSuffix) {
 		b.progressReportedAt = now

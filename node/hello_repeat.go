@@ -77,7 +77,7 @@ func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	}
 	e.links.abandonMailbox(p, p.mailbox, "no HELLO", fx)
 	p.mailbox = nil
-	p.pings.unanswered = 0
+	p.pings.abandon()
 	p.requestDial(now)
 }
 

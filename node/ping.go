@@ -12,6 +12,9 @@ type pingTracker struct {
 	unanswered int // PINGs without a PING-OK
 	// hasAnswered is true once the peer has answered a PING, on any mailbox and in any session.
 	hasAnswered bool
+	// mayBeStale is true if a PING-OK may answer a PING that is no longer counted, and no acknowledgment has
+	// settled that. In a lossless session, PING-OKs then confirm no messages: the peer's reports do.
+	mayBeStale bool
 	// firstAt is when the oldest of them was queued. It is mono.Never if that is unknown, for example
 	// after the first of several was answered.
 	firstAt mono.Time
@@ -39,6 +42,13 @@ func (t *pingTracker) isOverdue(now mono.Time, grace time.Duration) bool {
 func (t *pingTracker) setUnanswered(n int) {
 	t.unanswered = n
 	t.firstAt = mono.Never
+}
+
+// abandon stops counting the PINGs of a mailbox whose successor starts with a short HELLO. Unlike after a request
+// to resume, the peer need not mark the point after which its answers belong to the new mailbox.
+func (t *pingTracker) abandon() {
+	t.mayBeStale = t.mayBeStale || t.unanswered > 0
+	t.unanswered = 0
 }
 
 // pingOnce sends a PING to p unless one is unanswered.
@@ -76,7 +86,9 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	}
 	if p.pings.firstAt != mono.Never {
 		p.rtt.measured(now.Sub(p.pings.firstAt))
-		p.acknowledged(now, p.mailbox.ledger.sentAtPing, e.cfg)
+		if !p.pings.mayBeStale || !p.isLossless() {
+			p.acknowledged(now, p.mailbox.ledger.sentAtPing, e.cfg)
+		}
 		p.pings.firstAt = mono.Never
 	}
 	p.pings.unanswered--

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -117,12 +118,24 @@ func (t *topicDriver) publish(ctx context.Context, to hooks.Selection, name stri
 		if next.room == nil {
 			return err
 		}
-		select {
-		case <-next.room:
-		case <-ctx.Done():
+		if !t.awaitRoom(ctx, next) {
 			return fmt.Errorf("%w: %w: a subscriber of %q is not keeping up", ctx.Err(), ErrSlowPeer, name)
 		}
 	}
+}
+
+// awaitRoom waits after tryPublish has refused a message, and reports false if ctx is done first.
+func (t *topicDriver) awaitRoom(ctx context.Context, next afterPublish) (mayRetry bool) {
+	select {
+	case <-next.room:
+		mayRetry = true
+	case <-ctx.Done():
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	i := slices.Index(t.refused, next.refused)
+	t.refused = slices.Delete(t.refused, i, i+1)
+	return mayRetry
 }
 
 func (t *topicDriver) errTooLarge(m *topic.Message) error {
@@ -146,6 +159,8 @@ type afterPublish struct {
 	flush bool            // send the message; never set for a retained value
 	pause bool            // a local reader lags
 	room  <-chan struct{} // if a receiver has no room: closed when another attempt is worthwhile
+
+	refused *topic.Route // set with room; it is in topicDriver.refused until awaitRoom returns
 }
 
 // tryPublish queues m for the selected receivers, unless one of them has no room.
@@ -178,6 +193,8 @@ func (t *topicDriver) tryPublish(m *topic.Message, to hooks.Selection, policy *a
 		next.pause = t.deliverLocally(route, m, policy)
 	case err != nil && errors.Is(err, ErrSlowPeer):
 		next.room = t.progress.Next()
+		next.refused = route
+		t.refused = append(t.refused, route)
 	}
 	return next, err
 }

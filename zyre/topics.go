@@ -57,6 +57,7 @@ type topicDriver struct {
 	engine        topic.Engine
 	subscriptions map[*Subscription][]string // the open ones, with their filters
 	ownOrigin     *origin                    // the origin of the last message that this node published to itself
+	refused       []*topic.Route             // one for each call of Publish that waits for room
 	progress      clock.Signal               // broadcast when outboxes shrink or subscribers change
 	counts        topicCounts                // without what the queues of subscriptions have yet to report
 	lastIdleSend  mono.Time                  // when Publish last found the flusher idle

@@ -129,6 +129,7 @@ func (t *topicDriver) flush() (result flushResult) {
 	}
 	t.engine.ChargeOverrun(now, n.clock.now)
 	t.whispers = t.engine.Outgoing(t.whispers[:0])
+	t.findDelays()
 	t.mu.Unlock()
 
 	// The node may report an exit while it sends, so mu must not be held.
@@ -152,6 +153,22 @@ func (t *topicDriver) flush() (result flushResult) {
 		result.room = n.roomSignal(ErrSlowPeer)
 	}
 	return result
+}
+
+// findDelays decides for each of t.whispers whether its receiver is to be disconnected after Config.SlowPeer,
+// even during an outage. Close gives up after that time too. The caller must hold Node.mu and mu.
+func (t *topicDriver) findDelays() {
+	for i := range t.whispers {
+		w := &t.whispers[i]
+		w.DelaysOthers = t.isClosed || slices.Contains(t.order.delaysShout, w.To) ||
+			t.engine.DelaysOthers(w, t.refused, t.isReady)
+	}
+}
+
+// isReady reports whether a peer is connected, and neither EVASIVE nor SILENT. The caller must hold Node.mu.
+func (t *topicDriver) isReady(peer ID) bool {
+	info, isConnected := t.n.mu.engine.Peer(peer)
+	return isConnected && info.State == node.StateReady
 }
 
 // recordResults passes t.results to the engine. The caller must hold Node.mu and mu.
@@ -202,7 +219,7 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 	n.mu.scratch.whisper = node.WhisperTo{
 		Peer:         w.To,
 		Content:      n.content([][]byte{t.kindFrame, w.Body}),
-		DelaysOthers: w.DelaysOthers || slices.Contains(t.order.delaysShout, w.To),
+		DelaysOthers: w.DelaysOthers,
 		Batch:        w.Messages,
 	}
 	defer n.release()

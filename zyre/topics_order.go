@@ -10,7 +10,7 @@ import (
 // filterOrder keeps whispers and shouts behind an earlier Subscribe whose filter a peer has had no room for.
 type filterOrder struct {
 	owed        []ID // the peers that have yet to be sent a change of the filters
-	delaysShout []ID // those of them for which a Shout has had to wait
+	delaysShout []ID // those of them for which a Shout with other reachable members has had to wait
 }
 
 // noteOwedFilters updates the order after a flush. The caller must hold Node.mu and mu.
@@ -41,13 +41,18 @@ func (t *topicDriver) overtakes(c node.Command) (mustWait bool) {
 		if c.Partial {
 			return false
 		}
-		for _, info := range t.n.mu.engine.PeersByGroup(c.Group) {
-			member := info.ID
-			isOwed := slices.Contains(o.owed, member) && hooks.Selection(c.Only).Has(member)
-			if isOwed && !slices.Contains(o.delaysShout, member) {
-				o.delaysShout = append(o.delaysShout, member) // so that it is disconnected if it stays stuck
+		members := slices.DeleteFunc(t.n.mu.engine.PeersByGroup(c.Group), func(p node.PeerInfo) bool {
+			return !hooks.Selection(c.Only).Has(p.ID)
+		})
+		for _, member := range members {
+			if !slices.Contains(o.owed, member.ID) {
+				continue
 			}
-			mustWait = mustWait || isOwed
+			mustWait = true
+			isWaiting := func(other node.PeerInfo) bool { return other.ID != member.ID && other.State == node.StateReady }
+			if !slices.Contains(o.delaysShout, member.ID) && slices.ContainsFunc(members, isWaiting) {
+				o.delaysShout = append(o.delaysShout, member.ID) // so that it is disconnected if it stays stuck
+			}
 		}
 	}
 	return mustWait

@@ -51,9 +51,10 @@ type Engine struct {
 
 // peer is the engine's state for another node.
 type peer struct {
-	id       zre.ID
-	name     string
-	isUnsent bool // is in Engine.unsent
+	id        zre.ID
+	name      string
+	isUnsent  bool // is in Engine.unsent
+	isBlocked bool // the node had no room for its last whisper
 
 	// The peer as a subscriber.
 	account     *account  // nil unless it is a member

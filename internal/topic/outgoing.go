@@ -19,7 +19,7 @@ type Whisper struct {
 
 	Messages int    // how many published messages Body contains
 	Epoch    uint64 // the epoch of these messages
-	// DelaysOthers is set if Publish or Close may be waiting for this peer.
+	// DelaysOthers is for the driver, which passes it to the node.
 	DelaysOthers bool
 
 	valueBytes int
@@ -60,8 +60,7 @@ func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 			for _, b := range p.outbox.next() {
 				whispers = append(whispers, Whisper{
 					To: p.id, Kind: b.label.String(), Body: b.body, Messages: b.messages, Epoch: b.label.epoch,
-					DelaysOthers: b.label.class != classValue || e.isFull(p) || e.isClosing,
-					valueBytes:   b.valueBytes, peer: p,
+					valueBytes: b.valueBytes, peer: p,
 				})
 			}
 		case p.awaitsLink():
@@ -97,6 +96,7 @@ func (p *peer) takeChanges() (body []byte, taken []change) {
 // Sent records that the node has accepted w, or that the peer is gone.
 func (e *Engine) Sent(now mono.Time, w *Whisper) {
 	p := w.peer
+	p.isBlocked = false
 	switch {
 	case w.Kind == Watch:
 		p.needsWatch = false
@@ -144,10 +144,25 @@ func (e *Engine) Refused(now mono.Time, w *Whisper, reason string) {
 // Blocked records that the node has no room for w. Outgoing will return its content again.
 func (e *Engine) Blocked(w *Whisper) {
 	p := w.peer
+	p.isBlocked = true
 	if w.Kind == Filters {
 		p.changes = slices.Insert(p.changes, 0, w.changes...)
 	}
 	e.keepUnsent(p)
+}
+
+// DelaysOthers reports whether the receiver of w has no room, and so keeps a message from somebody else. refused
+// has the routes of the messages for which Publish waits. Only local subscriptions and reachable peers count: if
+// this node's own link is down, disconnecting a peer would help nobody.
+func (e *Engine) DelaysOthers(w *Whisper, refused []*Route, isReachable func(zre.ID) bool) bool {
+	p := w.peer
+	if !p.isBlocked || !e.isFull(p) {
+		return false
+	}
+	isWaiting := func(other *peer) bool { return other != p && isReachable(other.id) }
+	return slices.ContainsFunc(refused, func(r *Route) bool {
+		return slices.Contains(r.peers, p) && (len(r.Local) > 0 || slices.ContainsFunc(r.peers, isWaiting))
+	})
 }
 
 // keepUnsent is markUnsent for a peer that may have exited since Outgoing.

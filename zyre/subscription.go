@@ -279,6 +279,10 @@ func (s *Subscription) endError() error {
 // first yields the messages that are queued. Once ctx is done, it leaves them in the queue.
 func (s *Subscription) Messages(ctx context.Context) iter.Seq2[Publication, error] {
 	return func(yield func(Publication, error) bool) {
+		if s.driver.n.mu.Reentered() {
+			yield(Publication{}, ErrInCallback)
+			return
+		}
 		for {
 			var p Publication
 			err := s.next(ctx, &p)

@@ -69,6 +69,9 @@ func (c *chunk) free() {
 // node holds no memory. The whispers and shouts of one read become events only when they
 // are received: see messageRun.
 type Queue struct {
+	// MayWait, if not nil, is called before a receiver waits for an event. If it fails, so does the receiver.
+	MayWait func() error
+
 	maxMsgs, maxBytes int           // guarded by mu; raised while the reserve is in use: see UseReserve
 	discard           bool          // events are dropped instead of queued
 	discarded         atomic.Uint64 // the number of dropped whispers and shouts
@@ -289,8 +292,13 @@ func (q *Queue) Recv(ctx context.Context, buf []Event) (int, error) {
 }
 
 // await returns when there may be an event, or when ctx has ended. The error is that of
-// startWaiting.
+// MayWait or startWaiting.
 func (q *Queue) await(ctx context.Context) error {
+	if q.MayWait != nil {
+		if err := q.MayWait(); err != nil {
+			return err
+		}
+	}
 	if q.IsAssigned() && q.ReadDirect(ctx) {
 		return nil
 	}

@@ -98,12 +98,7 @@ func (r *receiver) open() (*net.UDPConn, error) {
 	}
 	_ = conn.SetReadBuffer(receiveBuffer)
 	requestTimestamps(conn)
-	// If the system does not report the interface, infer it from the source address.
-	if r.network == "udp6" {
-		_ = ipv6.NewPacketConn(conn).SetControlMessage(ipv6.FlagInterface, true)
-	} else {
-		_ = ipv4.NewPacketConn(conn).SetControlMessage(ipv4.FlagInterface, true)
-	}
+	_ = requestArrival(conn, r.network == "udp6") // If that fails, findAddr uses the source address.
 	r.conn = conn
 	r.err = nil
 	for m := range r.groups {
@@ -224,13 +219,11 @@ func (r *receiver) read(conn *net.UDPConn, in *recvBuffer) (heard bool, err erro
 type recvBuffer struct {
 	data, oob []byte
 	source    datagramSource
-	v4        ipv4.ControlMessage
-	v6        ipv6.ControlMessage
+	arrival   arrivalParser
 }
 
 func newRecvBuffer() *recvBuffer {
-	size := max(len(ipv4.NewControlMessage(ipv4.FlagInterface)), len(ipv6.NewControlMessage(ipv6.FlagInterface)))
-	return &recvBuffer{data: make([]byte, datagramMax), oob: make([]byte, timestampSpace()+size)}
+	return &recvBuffer{data: make([]byte, datagramMax), oob: make([]byte, timestampSpace()+arrivalSpace())}
 }
 
 // next waits for a datagram. Its data shares the memory of in.
@@ -242,17 +235,7 @@ func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
 	p := Packet{Data: in.data[:n], From: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}
 	age, oob := cutAge(in.oob[:oobn], time.Now())
 	nodefx.DetailsOf(&p).Age = age
-	in.v4.IfIndex = 0
-	in.v6.IfIndex = 0
-	switch {
-	case len(oob) == 0:
-	case p.From.Addr().Is6():
-		if in.v6.Parse(oob) == nil {
-			p.Interface = in.v6.IfIndex
-		}
-	case in.v4.Parse(oob) == nil:
-		p.Interface = in.v4.IfIndex
-	}
+	p.Interface = in.arrival.index(oob, p.From.Addr().Is6())
 	return p, nil
 }
 

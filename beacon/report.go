@@ -174,19 +174,22 @@ func ownAddrs(rows []*addrState) []netip.Prefix {
 
 // findAddr returns the row that a datagram belongs to, or nil: one of its interface and
 // address family, if possible with the sender in its subnet, and if possible a path. If
-// index is 0, the interface is unknown, and only the subnet counts.
+// index is 0, the sender's zone identifies the interface. Without either, only the subnet counts.
 func findAddr(rows []*addrState, index int, from netip.Addr) *addrState {
 	var best *addrState
 	score := 0
 	for _, r := range rows {
 		prefix := r.Path.Prefix
-		isOtherInterface := index != 0 && r.Path.Index != index
+		isOtherInterface := r.Path.Index != index
+		if index == 0 {
+			isOtherInterface = !r.onLink(from)
+		}
 		isOtherFamily := prefix.IsValid() && prefix.Addr().Is4() != from.Is4()
 		if isOtherInterface || isOtherFamily {
 			continue
 		}
 		s := 0
-		if index != 0 {
+		if index != 0 || from.Zone() != "" {
 			s = 1
 		}
 		if prefix.Contains(from.WithZone("")) {

@@ -3,6 +3,9 @@ package beacon
 import (
 	"net/netip"
 	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestArrivalFindsTheRowOfADatagram(t *testing.T) {
@@ -50,6 +53,44 @@ func TestArrivalFindsTheRowOfADatagram(t *testing.T) {
 		}
 		if got != tt.want || heard != tt.heard {
 			t.Errorf("%s: row %q, heard %v; want %q, %v", tt.what, got, heard, tt.want, tt.heard)
+		}
+	}
+}
+
+// Every link has the subnet fe80::/64, so only the zone tells them apart.
+func TestALinkLocalSenderKeepsItsZone(t *testing.T) {
+	sel, err := ParseSelector("!eth2")
+	check.NoError(t, err)
+	b := &Beacon{}
+	for _, d := range choose(numbered(
+		ifc("wlan0", ethernet, "fe80::1/64"),
+		ifc("Ethernet 2", ethernet, "fe80::2/64"),
+		ifc("eth2", ethernet, "fe80::3/64"),
+		ifc("eth3", ethernet, "fd00::4/64"),
+	), sel, allNodes) {
+		b.addrs = append(b.addrs, &addrState{decision: d})
+	}
+	for _, tt := range []struct {
+		index int
+		zone  string
+		want  string // "" if the datagram is dropped
+	}{
+		{0, "wlan0", "wlan0"},
+		{0, "Ethernet 2", "Ethernet 2"},
+		{0, "2", "Ethernet 2"},
+		{0, "eth2", ""},
+		{0, "eth3", "eth3"},
+		{0, "eth9", ""},
+		{2, "its old name", "Ethernet 2"}, // package net caches the names
+	} {
+		from := netip.MustParseAddr("fe80::77").WithZone(tt.zone)
+		p := Packet{From: netip.AddrPortFrom(from, DefaultPort), Interface: tt.index}
+		got := ""
+		if b.acceptDatagram(&p, time.Now()) {
+			got = p.From.Addr().Zone()
+		}
+		if got != tt.want {
+			t.Errorf("from %s on interface %d: zone %q, want %q", from, tt.index, got, tt.want)
 		}
 	}
 }

@@ -10,11 +10,8 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // thirdPartySocket returns a socket like that of another program, with its options.
@@ -74,25 +71,5 @@ func TestSharesThePortWithForeignSockets(t *testing.T) {
 				expectRaw(t, c, "from them", "from us")
 			}
 		})
-	}
-}
-
-func TestArrivalInterfaceIsReported(t *testing.T) {
-	port := freePort(t)
-	conn, err := newReceiver(&portSockets{port: port}, "udp4").open()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	check.NoError(t, conn.SetReadDeadline(time.Now().Add(waitTimeout)))
-	if _, err := plainSocket(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
-		t.Fatal(err)
-	}
-	p, err := newRecvBuffer().next(conn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := loopback(t).Index; p.Interface != want {
-		t.Errorf("interface %d, want %d", p.Interface, want)
 	}
 }

@@ -10,6 +10,6 @@ import (
 
 func shareReceive(_, _ string, _ syscall.RawConn) error { return nil }
 
-func pin(syscall.RawConn, int) {}
+func bindInterface(syscall.RawConn, int) {}
 
-func passing(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }
+func isTransient(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }

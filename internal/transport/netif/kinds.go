@@ -35,15 +35,29 @@ var internalKinds = []kind{
 	{"llw*", "Apple peer-to-peer link"},
 }
 
-// vpnKinds lead to other hosts, but usually carry no broadcasts.
+// vpnKinds lead to hosts outside the local network. The names are case-sensitive, and those with
+// capitals are mostly from Windows.
 var vpnKinds = []kind{
 	{"tun*", "VPN"},
 	{"tap*", "VPN"},
 	{"utun*", "VPN"},
 	{"wg*", "WireGuard VPN"},
 	{"zt*", "ZeroTier VPN"},
-	{"tailscale*", "Tailscale VPN"},
-	{"nordlynx*", "VPN"},
+	{"feth*", "ZeroTier VPN"}, // macOS
+	{"ZeroTier*", "ZeroTier VPN"},
+	{"[Tt]ailscale*", "Tailscale VPN"},
+	{"ham[0-9]*", "Hamachi VPN"},
+	{"Hamachi*", "Hamachi VPN"},
+	{"nebula*", "Nebula VPN"},
+	{"wt[0-9]*", "NetBird VPN"},
+	{"CloudflareWARP*", "Cloudflare WARP VPN"},
+	{"cscotun*", "Cisco VPN"},
+	{"gpd[0-9]*", "GlobalProtect VPN"},
+	{"[Nn]ord[Ll]ynx*", "VPN"},
+	{"nordtun*", "VPN"},
+	{"proton[0-9]*", "VPN"},
+	{"vpn*", "VPN"},  // SoftEther
+	{"*VPN*", "VPN"}, // OpenVPN, Radmin VPN and others
 	{"ipsec*", "VPN"},
 	{"ppp*", "dial-up or VPN"},
 }

@@ -32,9 +32,19 @@ func (l *Locked) Close() error {
 	return l.File.Close()
 }
 
-// OpenLocked is like [OpenFile], and locks the file. The error matches ErrInUse if it is already locked. On
-// Windows, other programs cannot read the file until [AllowReads] is called.
+// OpenLocked is like [OpenFile], and locks the file. The error matches ErrInUse if it is already locked. The
+// lock does not restrict reading or writing.
 func OpenLocked(dir Dir, name string, flag int, perm fs.FileMode) (*Locked, error) {
+	return openLocked(dir, name, flag, perm, isInUse)
+}
+
+// OpenLockFile is like OpenLocked for a file that is only a lock, and must not be written. It creates the
+// file if necessary, and adds flag to its own flags. On Windows, the two functions do not exclude each other.
+func OpenLockFile(dir Dir, name string, flag int) (*Locked, error) {
+	return openLocked(dir, name, os.O_RDWR|os.O_CREATE|flag, 0o600, isLockFileInUse)
+}
+
+func openLocked(dir Dir, name string, flag int, perm fs.FileMode, isInUse func(*os.File) bool) (*Locked, error) {
 	file, err := OpenFile(dir, name, flag, perm)
 	if err != nil {
 		return nil, err
@@ -48,12 +58,9 @@ func OpenLocked(dir Dir, name string, flag int, perm fs.FileMode) (*Locked, erro
 // LockBeside locks the file path.lock, which it creates if necessary, so that the file at path can
 // be replaced.
 func LockBeside(path string) (*Locked, error) {
-	lock, err := OpenLocked(OS, path+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	lock, err := OpenLockFile(OS, path+".lock", 0)
 	if errors.Is(err, ErrInUse) {
 		return nil, fmt.Errorf("%s: %w", path, ErrInUse)
-	}
-	if err == nil {
-		AllowReads(lock.File) // A backup of the directory reads it.
 	}
 	return lock, err
 }

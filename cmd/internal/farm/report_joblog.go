@@ -56,7 +56,6 @@ var finalVerdicts = []Verdict{OK, Failed, InDoubt}
 type jobLog struct {
 	file       *disk.Locked
 	lines      *appendfile.Writer // nil before begin
-	allowReads func(*os.File)     // nil for a pipe or a device
 	hasZeros   bool               // a power cut has damaged some lines
 	service    string
 	startsOver bool       // begin truncates the file instead of appending
@@ -152,7 +151,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 	if err != nil {
 		return nil, err
 	}
-	l := &jobLog{file: file, allowReads: disk.AllowReads, service: service, startsOver: true}
+	l := &jobLog{file: file, service: service, startsOver: true}
 	if err := l.read(resume); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
@@ -215,9 +214,6 @@ func (l *jobLog) begin() error {
 	info, err := l.file.Stat()
 	if err != nil {
 		return err
-	}
-	if l.allowReads != nil {
-		defer l.allowReads(l.file.File) // Afterwards, the header cannot be written on Windows.
 	}
 	if l.startsOver && info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
 		if err := l.file.Truncate(0); err != nil {

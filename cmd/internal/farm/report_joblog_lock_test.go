@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-// On Windows, the first byte can be read only after disk.AllowReads, and written only before it.
 func TestAJobLogIsReadableDuringItsRun(t *testing.T) {
 	const old = logHeader + "\n1\tjob\told\tw\t\t1\t0\t\t\tok\n"
 	for name, c := range map[string]struct {
@@ -29,16 +28,13 @@ func TestAJobLogIsReadableDuringItsRun(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		var readable []byte
-		l.allowReads = func(file *os.File) {
-			disk.AllowReads(file)
-			readable, _ = os.ReadFile(path)
-		}
-		if err := errors.Join(l.begin(), l.add(&Result{Job: &Job{Input: "new"}, Verdict: OK}, "")); err != nil {
+		err = l.begin()
+		readable, readErr := os.ReadFile(path)
+		if err := errors.Join(err, readErr, l.add(&Result{Job: &Job{Input: "new"}, Verdict: OK}, "")); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		if string(readable) != c.want {
-			t.Errorf("%s: the log became readable with %q, want %q", name, readable, c.want)
+			t.Errorf("%s: the log begins with %q, want %q", name, readable, c.want)
 		}
 		if text, err := os.ReadFile(path); !strings.Contains(string(text), "\tnew\t") {
 			t.Errorf("%s: read %q, %v", name, text, err)

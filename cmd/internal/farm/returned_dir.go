@@ -40,7 +40,6 @@ type returnDir struct {
 	receipts map[int]receipt    // what earlier runs returned, by job number; read-only after openReturnDir
 
 	isTemporary bool // Close removes it
-	allowReads  sync.Once
 
 	mu        sync.Mutex
 	isOwn     map[string]bool // guarded by mu; the content of the index
@@ -157,16 +156,6 @@ func (d *returnDir) Select(job int, paths []string, patterns tree.Patterns) (sel
 	return selected
 }
 
-// addToIndex appends a line to the index. Once its first byte is written, other programs may read it, as
-// they do when they copy the results.
-func (d *returnDir) addToIndex(line string) error {
-	if err := d.lines.Append([]byte(line)); err != nil {
-		return err
-	}
-	d.allowReads.Do(func() { disk.AllowReads(d.index.File) })
-	return nil
-}
-
 // create makes a subdirectory and adds it to the index, unless it exists.
 func (d *returnDir) create(name string) error {
 	err := disk.Mkdir(d.root, name, 0o777)
@@ -176,7 +165,7 @@ func (d *returnDir) create(name string) error {
 	if err != nil {
 		return err
 	}
-	if err := d.addToIndex(name + "\n"); err != nil {
+	if err := d.lines.Append([]byte(name + "\n")); err != nil {
 		return errors.Join(err, d.root.Remove(name))
 	}
 	d.mu.Lock()

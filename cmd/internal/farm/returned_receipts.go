@@ -42,7 +42,7 @@ func (d *returnDir) loadReceipt(line []byte) {
 func (d *returnDir) Record(job int, input string, passed bool) error {
 	_, stored, err := d.measure(job)
 	if err == nil {
-		err = d.addToIndex(fmt.Sprintf(receiptFormat, job, digest(input), stored.files, stored.bytes, passed))
+		err = d.lines.Append(fmt.Appendf(nil, receiptFormat, job, digest(input), stored.files, stored.bytes, passed))
 	}
 	return err
 }

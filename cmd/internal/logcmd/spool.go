@@ -62,7 +62,6 @@ func openSpool(path string) (*spool, error) {
 	if opened, err := file.Stat(); entry != nil && (err != nil || !os.SameFile(entry, opened)) {
 		return nil, errors.Join(fmt.Errorf("%s was replaced while it was opened", path), file.Close())
 	}
-	disk.AllowReads(file.File) // A backup of the directory reads it.
 	return &spool{file: file}, nil
 }
 

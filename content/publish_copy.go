@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // publishCopy implements hooks.Content.PublishCopy.
@@ -25,7 +26,7 @@ func (c *Content) publishCopy(ctx context.Context, group, path, name string) err
 
 // copyFile copies a file to w, and fails if it has changed since before, other than by growing.
 func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo) error {
-	f, err := os.Open(path)
+	f, err := disk.OpenShared(path)
 	if err != nil {
 		return err
 	}

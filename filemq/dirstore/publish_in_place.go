@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
 
@@ -128,7 +129,7 @@ func (s *Store) forgetLink(name string) {
 
 // openDirect opens a regular file at any path.
 func openDirect(path string) (*os.File, stamp, error) {
-	file, err := os.OpenFile(path, os.O_RDONLY|nonblock, 0)
+	file, err := disk.OpenShared(path)
 	if err != nil {
 		return nil, stamp{}, err
 	}

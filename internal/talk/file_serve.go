@@ -58,7 +58,7 @@ func openSaved(ctx context.Context, files []SavedFile, want string, call *servic
 		if info, err := os.Lstat(saved.Path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		file, err := os.Open(saved.Path)
+		file, err := disk.OpenShared(saved.Path)
 		if err != nil {
 			continue
 		}

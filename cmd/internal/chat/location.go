@@ -1,9 +1,8 @@
 package chat
 
 import (
-	"os"
-
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/photo"
 )
 
@@ -33,7 +32,7 @@ func (c *Session) withLocationWarning(s selection, job func() error, sent func()
 // locatedFiles returns the names of the files that may contain a location.
 func locatedFiles(files []localFile) (names []string) {
 	for _, local := range files {
-		f, err := os.Open(local.path)
+		f, err := disk.OpenShared(local.path)
 		if err != nil {
 			continue // it was deleted after it was copied
 		}

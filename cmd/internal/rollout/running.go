@@ -3,12 +3,11 @@ package rollout
 import (
 	"errors"
 	"io"
-	"os"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -73,7 +72,7 @@ func (r *Receiver) runningFor(call *service.Request) (version string, fallback e
 // readVersion returns the first line of a file as a label. It does not reject a file that is large or not
 // text, because the version may be the header of an image, or a string in the device tree that ends with a zero.
 func readVersion(path string) (string, error) {
-	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a named pipe would wait for a writer
+	file, err := disk.OpenShared(path)
 	if err != nil {
 		return "", err
 	}

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -58,7 +57,7 @@ func isRegular(path string) bool {
 
 // applicationID returns the ID in the SQLite header at an offset of a regular file, if there is such a header.
 func applicationID(path string, offset int64) (id string, ok bool) {
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // the flag spares four system calls for each file that is sent
+	f, err := disk.OpenShared(path)
 	if err != nil {
 		return "", false // what cannot be read is not sent either
 	}

@@ -305,7 +305,7 @@ func (u *Upload) Discard() {
 // CopyFile fills an empty upload from a file. It fails if the file changes meanwhile, unless it only grows, as a
 // log does.
 func (u *Upload) CopyFile(ctx context.Context, path string) error {
-	f, err := os.Open(path)
+	f, err := disk.OpenShared(path)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"hash"
 	"io"
 	"math"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -44,7 +43,7 @@ func (f File) Matches(ctx context.Context, content io.Reader) bool {
 
 // IsAt reports whether the file at path can be read, and matches f.
 func (f File) IsAt(ctx context.Context, path string) bool {
-	content, err := os.Open(path)
+	content, err := disk.OpenShared(path)
 	if err != nil {
 		return false
 	}

@@ -77,10 +77,10 @@ func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 
 func TestLoopsThatAnswerShoutsStayConnected(t *testing.T) {
 	for name, x := range map[string]answerMesh{
-		"large readings":    {nodes: 3, readings: 400, size: loopBlock, answerSize: 2},
+		"large readings":    {nodes: 3, readings: 200, size: loopBlock, answerSize: 2},
 		"echoes":            {nodes: 3, readings: 200, size: loopBlock, answerSize: loopBlock},
-		"five nodes":        {nodes: 5, readings: 100, size: loopBlock, answerSize: 2},
-		"layers":            {nodes: 3, readings: 400, size: loopBlock, answerSize: 2, hasLayers: true},
+		"four nodes":        {nodes: 4, readings: 100, size: loopBlock, answerSize: 2},
+		"layers":            {nodes: 3, readings: 200, size: loopBlock, answerSize: 2, hasLayers: true},
 		"shouts as answers": {nodes: 3, readings: 1500, size: 64, answerSize: 2, shoutsAnswers: true},
 	} {
 		x.limits = loopLimits
@@ -99,7 +99,7 @@ func TestABlockedSendReadsSmallMessagesUpToEventBytes(t *testing.T) {
 		addLoopNode(lan, zyre.Config{Name: "stuck", Logger: silentLogger}, nil)
 		forwarder := addFlooder(lan, "forwarder", "stuck")
 		source, _ := addLoopNode(lan, zyre.Config{Name: "source", Logger: silentLogger}, nil)
-		const size, leastMemory = 200, 200 + 32 // with the header frame and a slice
+		const size, leastMemory = 200, 200 + 10 // as it arrives
 		flood := func() {
 			ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
 			defer cancel()

@@ -23,7 +23,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 	}
 	activeAt := time.Now()
 	progressed := w.throttle.Advance(q, activeAt)
-	if w.throttle.Spend(q, msgs, bytes) || w.readAsBlocker(msgs, bytes) || w.readOnCredit(msgs, bytes, false) {
+	if w.throttle.Spend(q, msgs, bytes) || w.readWhileBlocked(msgs, bytes) || w.readOnCredit(msgs, bytes, false) {
 		return
 	}
 	n.mu.Lock()
@@ -47,7 +47,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 			return
 		}
 		progressed = w.throttle.Advance(q, time.Now())
-		if w.readAsBlocker(msgs, bytes) || w.readOnCredit(msgs, bytes, progressed) {
+		if w.readWhileBlocked(msgs, bytes) || w.readOnCredit(msgs, bytes, progressed) {
 			return
 		}
 		q.Reopen()

@@ -109,9 +109,9 @@ func (n *Node) answersEndedSession(c *node.WhisperTo) bool {
 	return hasExited && !exitAt.IsPassed() && !n.isLayer(c.Content) // layers know of the exit
 }
 
-// readAsBlocker reports whether the connection may add messages to the full queue, because the application is
+// readWhileBlocked reports whether the connection may add messages to the full queue, because the application is
 // blocked in a send.
-func (w *peerConn) readAsBlocker(msgs, bytes int) bool {
+func (w *peerConn) readWhileBlocked(msgs, bytes int) bool {
 	n := w.n
 	n.mu.Lock()
 	defer n.mu.Unlock()

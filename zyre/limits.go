@@ -50,7 +50,7 @@ type Limits struct {
 	// the peer have been blocked for a second, and the application has received nothing meanwhile:
 	// see [Node.Whisper]. By default, the queue and its reserve together hold 192 MiB. Other peers may
 	// then exceed EventMsgs too, but only while the queue's memory stays within EventBytes, including
-	// the overhead of each message (80 to 300 bytes, for one frame).
+	// the overhead of each message, which is about 100 bytes.
 	EventMsgs  int // 65,536
 	EventBytes int // 64 MiB
 

@@ -1,21 +1,34 @@
 package eventqueue
 
-// The memory that a queued message uses besides its content, in bytes, on a 64-bit system.
+// The memory that queued messages use besides their content, in bytes, on a 64-bit system.
 const (
-	eventOverhead  = 256 // an Event, and the smallest buffer that a read allocates
-	runOverhead    = 512 // a chunk, and the batch or buffer of its run
-	runMsgOverhead = 48  // a message in a run: its header frame without the group, and its entries in the indexes
-	frameOverhead  = 32  // a content frame: its length as it arrived, and its slice
+	eventOverhead = 256 // an Event, and the smallest buffer that a read allocates
+	runOverhead   = 512 // a chunk, and the link.Batch of its run
+	frameOverhead = 32  // the slice of a content frame or its entry in a batch, with spare capacity
+	indexOverhead = 24  // the other entries of a message in a batch, with their spare capacity
+	runMsgSize    = 8
+
+	// A run also holds the buffer of its read.
+	headSize        = 16       // a header frame as it arrived, without the group
+	frameHeaderSize = 8        // the flags and length of a content frame, roughly
+	readBufferSize  = 64 << 10 // the buffer of a batch, however little the read has put into it
 )
 
-// overhead returns the memory that the run uses besides its content.
-func (r *messageRun) overhead() int {
+// overhead returns the memory that the run uses besides its content, which has size bytes.
+func (r *messageRun) overhead(size int) int {
 	_, frames := r.bounds(r.len() - 1)
 	longestGroup := 0
 	for _, group := range r.groups {
 		longestGroup = max(longestGroup, len(group))
 	}
-	return runOverhead + r.len()*(runMsgOverhead+longestGroup) + frames*frameOverhead
+	buffer := r.len()*(headSize+longestGroup) + frames*frameHeaderSize
+	if r.batch != nil {
+		buffer = max(buffer, readBufferSize-size)
+	}
+	if r.isSeries() {
+		return runOverhead + buffer // it has no index
+	}
+	return runOverhead + buffer + cap(r.msgs)*runMsgSize + r.len()*indexOverhead + frames*frameOverhead
 }
 
 // FitsBytes reports whether the memory of the queue, with more messages, would stay within the configured limit

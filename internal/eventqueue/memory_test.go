@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -62,4 +63,10 @@ func TestCanceledEventsUseNoMemory(t *testing.T) {
 		q.Put([]Event{{Kind: node.Join}, {Kind: node.Leave}})
 	}
 	check.Equal(t, "overhead", q.overhead, q.events*eventOverhead)
+}
+
+func TestARunIsChargedForTheWholeBufferOfItsBatch(t *testing.T) {
+	const msgs, size = 100, 200
+	r := messageRun{short: msgs, batch: new(link.Batch)}
+	check.Equal(t, "memory", msgs*size+r.overhead(msgs*size), runOverhead+readBufferSize)
 }

@@ -209,7 +209,7 @@ func (q *Queue) PutRun(run *Run) (wake bool) {
 		return false
 	}
 	q.link(c)
-	c.overhead = c.run.overhead()
+	c.overhead = c.run.overhead(c.bytes)
 	q.overhead += c.overhead
 	q.events += c.n
 	q.msgs += c.msgs

@@ -112,6 +112,7 @@ func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config, fx *Effe
 	}
 	b := p.mailbox
 	b.ackReportedAt = now
+	p.liveness.noteContact(now)
 	p.liveness.check.answer(now) // a peer whose application is slow does not read the PING
 	b.ackAwaitedSince = now
 	p.liveness.mailboxSuspectSince = mono.Never

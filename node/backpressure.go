@@ -44,9 +44,6 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 		return
 	}
 	isCurrent := d.peer.mailbox == d.mailbox && d.peer.isConnected()
-	if isCurrent {
-		d.peer.liveness.lastContact = now
-	}
 	for i := range in.Msgs {
 		m := &in.Msgs[i]
 		ack, isAck := strings.CutPrefix(m.Node, ackReportPrefix)

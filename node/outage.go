@@ -13,10 +13,6 @@ import (
 // outageGap is the silence that suggests an outage. A go-zyre node that does not read still sends PINGs.
 const outageGap = keepAliveInterval * 5 / 4
 
-// maxContactExtension limits extendForContact, in multiples of Config.Expired. A direction that never recovers,
-// for example because of a firewall, must still end the session.
-const maxContactExtension = 3
-
 // outageTimeout returns how long after the start of an outage p's lossless session ends.
 func (p *peer) outageTimeout(cfg *Config) time.Duration {
 	recovery := min(2*p.answerGrace(cfg), cfg.Expired/3)
@@ -51,30 +47,11 @@ func (p *peer) expiresAt(t timing) mono.Time {
 	return p.extendForContact(p.outageBeganBy(since, t).Add(p.outageTimeout(t.cfg)), t.cfg)
 }
 
-// contactAt returns when a packet of p's last arrived on any connection.
-func (p *peer) contactAt() mono.Time {
-	if p.recv.paused {
-		return p.liveness.lastContact // lastHeard advances by itself
-	}
-	return max(p.liveness.lastContact, p.liveness.lastHeard)
-}
-
-// extendForContact postpones the deadline of one direction of a lossless session while the network works now and
-// then. Between two fades, there may be time for only a handshake, or for the other direction.
-func (p *peer) extendForContact(deadline mono.Time, cfg *Config) mono.Time {
-	return extendUpTo(deadline, p.contactAt().Add(p.outageTimeout(cfg)), cfg)
-}
-
-// extendUpTo returns deadline, or until if that is later, within the limit of maxContactExtension.
-func extendUpTo(deadline, until mono.Time, cfg *Config) mono.Time {
-	return max(deadline, until.Min(deadline.Add(maxContactExtension*cfg.Expired)))
-}
-
 // forgetAt returns when to remove p, which has not entered. If p may have entered, its session must survive an
 // outage like any other, however long the two nodes took to connect.
 func (p *peer) forgetAt(cfg *Config) mono.Time {
 	seenAt := max(p.liveness.lastHeard, p.addrs.lastSeen())
-	if !p.mayHaveEnteredUs() || p.liveness.lastContact == longAgo {
+	if !p.mayHaveEnteredUs() || p.liveness.isTurnedDown {
 		return seenAt.Add(cfg.Expired)
 	}
 	outageBeganBy := max(seenAt, p.liveness.lastBeacon, p.liveness.lastContact).Add(cfg.Evasive)

@@ -46,7 +46,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	p.departure.isReportedGone = false
 	p.liveness.mailboxSuspectSince = mono.Never
 	p.hello.sentAt = now
-	p.liveness.lastContact = now
+	p.liveness.noteHandshake(now)
 	p.profile.endpoint = e.shownEndpoint(p)
 
 	e.sendResumeHello(now, p, local, fx)

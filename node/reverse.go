@@ -103,7 +103,9 @@ func (p *peer) reverseRequested(now mono.Time, text string, cfg *Config, ticks *
 	if err != nil || !mayBeLossless {
 		return
 	}
-	p.liveness.lastContact = now
+	if !p.visible() {
+		p.liveness.noteContact(now) // p has entered
+	}
 	p.path.reverse.requestedAt = now
 	p.path.reverse.requestedFor = Link(link)
 	ticks.markActive(p, p.reverseDue(cfg))

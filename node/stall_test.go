@@ -20,6 +20,7 @@ var unshifted = map[string]string{
 	"beaconClock.answeredAt": "after a stall peers should hear from this node at once",
 	"beaconClock.sentAt":     "after a stall peers should hear from this node at once",
 	"inbound.ackedAt":        "after a stall, the next acknowledgment may be prompt",
+	"inbound.acceptedAt":     "only a connection that ends within a second of it counts as turned down",
 	"Attempt.Since":          "history that people read",
 	"Attempt.FailedAt":       "history that people read",
 }

@@ -130,8 +130,8 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 // The message is queued for all members or, if Shout returns an error, for none. While
 // any member's queue is full, Shout blocks until there is room or ctx is done, so the
 // slowest member sets the pace. A member that makes no progress for Config.SlowPeer is
-// disconnected. Use TryShout to skip slow members instead. The caller may reuse the frames
-// after the call.
+// disconnected, but during an outage only if another member is reachable. Use TryShout to skip
+// slow members instead. The caller may reuse the frames after the call.
 //
 // A member whose Limits.Message or Limits.Frames the message exceeds is disconnected too, so
 // that it cannot keep the message from the others. If no member accepts a message of more than

@@ -121,13 +121,14 @@ test_for_races() { CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 ${GORACE:-}" run_tes
 # sim: simulates meshes with fixed seeds and with one taken from the commit, checks that a seed gives the
 # same run in two processes, and measures the times of discovery and detection. It also runs the roster
 # seeds that follow those of step long, and healthy nodes and their layers on a lossy network. Each seed of
-# TestHealthyNodes is 52 runs, and step long has run the first five.
+# TestHealthyNodes is 52 runs, and step long has run the first five. Each seed of TestDenseFades is five pairs.
 step_sim() {
-	local commit first second seeds=300 lossy_seeds=204 layer_seeds=20 sim=(go run ./cmd/zyre tester sim)
+	local commit first second seeds=300 lossy_seeds=204 layer_seeds=20 fade_seeds=2000 sim=(go run ./cmd/zyre tester sim)
 	if takes_shortcuts; then
 		seeds=100
 		lossy_seeds=16
 		layer_seeds=4
+		fade_seeds=150
 	fi
 	commit=$(git rev-parse HEAD 2>/dev/null || echo 1)
 	run_tests -timeout 60m -run 'TestWorlds$' ./tester -first 1 -worlds "$seeds"
@@ -138,6 +139,7 @@ step_sim() {
 	run_tests -timeout 60m -run 'Table$' ./tester -tables # it may get little CPU time
 	run_tests -timeout 60m -run 'Roster$' ./internal/suite/soak -first 5 -roster-seeds 24
 	run_tests -timeout 60m -run HealthyNodes ./internal/suite/lossy -first 6 -seeds "$lossy_seeds"
+	run_tests -timeout 60m -run DenseFades ./internal/suite/lossy -seeds "$fade_seeds"
 	ZYRE_TEST_LONG=1 run_tests -timeout 60m -cpu 1 -run PacketLoss ./internal/suite/soak -first 5 -seeds "$layer_seeds"
 }
 

@@ -9,9 +9,10 @@ import (
 	"testing"
 )
 
-// layers are mutants of the protocols above ZRE, with the tests that find them: simulations
+// layers are mutants of sessions and the protocols above ZRE, with the tests that find them: simulations
 // of the real drivers, worlds of the simulator, or models in the engine's own package.
-var layers = slices.Concat(serviceMutants, fileMutants, mapMutants, letterMutants, leaseMutants, bridgeMutants, rosterMutants, chatMutants, rolloutMutants)
+var layers = slices.Concat(serviceMutants, fileMutants, mapMutants, letterMutants, leaseMutants, bridgeMutants, rosterMutants, chatMutants,
+	rolloutMutants, fadeMutants)
 
 func TestLayerEditsApply(t *testing.T) {
 	for i := range layers {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -11,10 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	topic = "readings"
-	never = time.Duration(1<<63 - 1)
-)
+const never = time.Duration(math.MaxInt64)
 
 // A kind is a way to send a message.
 type kind int
@@ -66,13 +64,14 @@ func openAccount(m *mesh, s *station, entered chan<- struct{}, receiving *sync.W
 	if s.cfg.Relay {
 		return acc
 	}
-	sub, err := s.node.Subscribe(topic)
+	// Each station has its own topic. A peer that delays a publication for a local subscription exits after SlowPeer.
+	sub, err := s.node.Subscribe(s.name)
 	if err != nil {
 		m.t.Fatal(err)
 	}
 	receiving.Go(func() {
 		for pub, err := range sub.Messages(m.t.Context()) {
-			if err == nil && pub.Peer != s.node.ID() {
+			if err == nil {
 				acc.receive(publication, pub.Payload)
 			}
 		}
@@ -193,7 +192,7 @@ func (s *sender) send(ctx context.Context, k kind, payload []byte) {
 	case shout:
 		err = s.node.Shout(ctx, group, payload)
 	case publication:
-		err = s.node.Publish(ctx, topic, payload)
+		err = s.node.Publish(ctx, s.to.name, payload)
 	}
 	if err == nil || ctx.Err() == nil {
 		s.sent = append(s.sent, message{kind: k, at: s.mesh.age(), err: err})

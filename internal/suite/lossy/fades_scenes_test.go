@@ -16,11 +16,11 @@ type scene struct {
 }
 
 var scenes = []scene{
-	{"light", func(*pair) {}, []uint64{1}},
-	{"saturating", saturating, []uint64{1}},
-	{"firstPublications", firstPublications, []uint64{1}},
-	{"lateEnter", lateEnter, []uint64{1}},
-	{"flapping", flapping, []uint64{1}},
+	{"light", func(*pair) {}, []uint64{216, 372}},
+	{"saturating", saturating, []uint64{3, 32}},
+	{"firstPublications", firstPublications, []uint64{3}},
+	{"lateEnter", lateEnter, []uint64{2}},
+	{"flapping", flapping, []uint64{45, 48}},
 }
 
 func lightTraffic(rng *rand.Rand) traffic {

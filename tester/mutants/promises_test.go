@@ -99,9 +99,7 @@ var promises = []mutant{
 		`Lost: lost`, `Lost: 0`,
 	}, {
 		"acked-too-much", "EXIT counts the messages that may be lost", "Engine.pingOK",
-		`measured(now.Sub(first))
-		ack(now, sent, cfg)`, `measured(now.Sub(first))
-		ack(now, sent+1<<20, cfg)`,
+		`ack(now, sent, cfg)`, `ack(now, sent+1<<20, cfg)`,
 	}, {
 		"reconnect-forgets", "EXIT counts the messages that may be lost", "mailbox.takeOver",
 		`take(previous)`, ``,

@@ -12,7 +12,8 @@
 // fades_scenes_test.go adds full queues, first publications and resets. The test fails if a message that Flush or
 // Close has confirmed is missing, if a node counts fewer losses than there were, or if a session ends although its
 // nodes were not cut off for Expired. They are cut off while the fades continue and the network delivers no TCP data in
-// one of the two directions, counted from the first ENTER. The network reports that itself: the nodes are not asked.
+// one of the two directions, except for unfinished handshakes. That time counts from the first ENTER, and is measured
+// by the network, not by the nodes.
 //
 // TestACrashIsDetectedWithinAboutASecond checks that this tolerance does not delay the EXIT of a dead peer.
 //

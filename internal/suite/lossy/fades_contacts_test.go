@@ -9,10 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
-// contacts records when the network has delivered TCP data for each two stations. Beacons do not count. The
-// mutex of the network guards it until all nodes are closed.
+// contacts records when the network has delivered TCP data for each two stations. Beacons do not count, and
+// neither does a handshake before READY, because it does not show who is there. The mutex of the network guards
+// it until all nodes are closed.
 type contacts struct {
 	mesh       *mesh
+	ready      map[net.Conn]bool // the connections that have delivered a READY command
 	relayed    map[net.Conn]bool // the connections between a relay and a or b that carry data for the other one
 	deliveries map[lane][]time.Duration
 }
@@ -25,30 +27,32 @@ type lane struct {
 }
 
 func watchContacts(m *mesh) *contacts {
-	c := &contacts{mesh: m, relayed: map[net.Conn]bool{}, deliveries: map[lane][]time.Duration{}}
+	c := &contacts{mesh: m, ready: map[net.Conn]bool{}, relayed: map[net.Conn]bool{}, deliveries: map[lane][]time.Duration{}}
 	m.net.Watch(c.record)
 	return c
 }
 
 func (c *contacts) record(d memnet.Delivery) {
-	if len(d.Data) == 0 {
+	from, to := c.stationOf(d.From), c.stationOf(d.To)
+	if !c.ready[d.Conn] {
+		c.relayed[d.Conn] = c.relayed[d.Conn] || hasRelayPreamble(d.Data, from)
+		c.ready[d.Conn] = bytes.Contains(d.Data, []byte("\x05READY"))
+	}
+	if !c.ready[d.Conn] || len(d.Data) == 0 {
 		return
 	}
-	from, to := c.stationOf(d.From), c.stationOf(d.To)
-	if isRelayPreamble(d.Data, from) {
-		c.relayed[d.Conn] = true
-	}
-	lanes := []lane{{from, to, outgoing}, {to, from, incoming}}
-	for _, l := range lanes {
-		if c.relayed[d.Conn] {
-			l.peer = c.mesh.stations[0]
-			if l.peer == l.station {
-				l.peer = c.mesh.stations[1]
-			}
+	a, b := c.mesh.stations[0], c.mesh.stations[1]
+	for _, l := range []lane{{from, to, outgoing}, {to, from, incoming}} {
+		switch {
+		case !c.relayed[d.Conn]:
+		case l.station == a:
+			l.peer = b
+		case l.station == b:
+			l.peer = a
+		default:
+			continue
 		}
-		if !c.relayed[d.Conn] || !l.station.cfg.Relay {
-			c.deliveries[l] = append(c.deliveries[l], c.mesh.age())
-		}
+		c.deliveries[l] = append(c.deliveries[l], c.mesh.age())
 	}
 }
 
@@ -56,13 +60,12 @@ func (c *contacts) stationOf(h *memnet.Host) *station {
 	return c.mesh.stations[slices.IndexFunc(c.mesh.stations, func(s *station) bool { return s.host == h })]
 }
 
-// isRelayPreamble reports whether data has a preamble of the kind "relay" or "relayed": see docs/protocols/paths.md.
-// It can share a segment with a greeting and a status.
-func isRelayPreamble(data []byte, from *station) bool {
+// hasRelayPreamble reports whether data contains a preamble of the kind "relay" or "relayed": see
+// docs/protocols/paths.md.
+func hasRelayPreamble(data []byte, from *station) bool {
 	id := from.node.ID()
-	start := data[:min(len(data), 128)]
-	at := bytes.Index(start, id[:])
-	return at >= 2 && start[at-2] == 0xFE && (start[at-1] == 4 || start[at-1] == 5)
+	hasKind := func(kind byte) bool { return bytes.Contains(data, append([]byte{0xFE, kind}, id[:]...)) }
+	return hasKind(4) || hasKind(5)
 }
 
 // longestSilence returns the longest time between from and until in which the network has delivered nothing

@@ -90,6 +90,8 @@ func (l *logger) report(r box.Report) func() {
 		return l.line(slog.LevelWarn, about("a letter is waiting for an authorized receiver"), "key", r.Key, "reason", r.Text)
 	case box.TryFailed:
 		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
+	case box.NotReady:
+		return l.line(slog.LevelInfo, about("a letter is waiting for its receiver, which is busy or stopping"), "key", r.Key, "reason", r.Text)
 	case box.Refused:
 		return l.line(slog.LevelWarn, about("a letter was refused"), "key", r.Key, "error", r.Text)
 	case box.AnswerLost:

@@ -241,6 +241,7 @@ func TestWaitingCallLogsTheReason(t *testing.T) {
 			if got := log.String(); !strings.Contains(got, want) || strings.Count(got, "\n") != min(len(want), 1) {
 				t.Errorf("%s: the log has %q", name, got)
 			}
+			check.Equal(t, name+" is a warning", strings.Contains(log.String(), "level=WARN"), name == "nobody")
 		}
 	})
 }

@@ -60,8 +60,8 @@ func TestLogLevels(t *testing.T) {
 	if got := logs.String(); bytes.Contains(logs.Bytes(), []byte("quiet")) || !bytes.Contains(logs.Bytes(), []byte("level=INFO msg=loud")) {
 		t.Errorf("at info, the log has %q", got)
 	}
-	if log, err := NewLogger(&logs, "off"); log != nil || err != nil {
-		t.Errorf("off: %v, %v; want no logger", (*slog.Logger)(log), err)
+	if log, err := NewLogger(&logs, "off"); err != nil || log.Handler() != slog.DiscardHandler {
+		t.Errorf("off: %v, %v; want a logger that discards", log, err)
 	}
 }
 

@@ -62,6 +62,7 @@ const (
 	NoReceiver  ReportKind = iota // the receiver of a letter is not connected
 	Held                          // Peer may have handled a letter, but no longer accepts letters
 	TryFailed                     // a letter will be retried
+	NotReady                      // Peer is busy or stopping, so a letter will be retried
 	Refused                       // Peer rejected a letter
 	NewID                         // a name has moved from Former to Peer
 	Namesake                      // Peer accepts letters under the name of Former, which is also connected

@@ -35,6 +35,7 @@ func TestResultsAndReports(t *testing.T) {
 		{&engine.Failure{Code: 400, Text: "bad"}, Result{Outcome: Rejected, Reason: "400 bad"}, []ReportKind{Refused}},
 		{lost, Result{Outcome: Rejected, Reason: "413 " + Refusal(lost).Text}, []ReportKind{AnswerLost}},
 		{fmt.Errorf("call: %w", &engine.Failure{Code: 500, Text: "jam"}), Result{Outcome: Postponed, Reason: "jam (500)"}, []ReportKind{TryFailed}},
+		{engine.ErrNoInstance, Result{Outcome: Postponed, Reason: engine.ErrNoInstance.Error()}, []ReportKind{NotReady}},
 		{errors.New("closed"), Result{Outcome: Postponed, Reason: "closed", Doubts: []zre.ID{ann}}, []ReportKind{TryFailed}},
 	} {
 		e := sendingEngine(t)
@@ -259,7 +260,7 @@ func TestASendCarriesItsDoubts(t *testing.T) {
 	e.Head(0, "a", &Letter{Seq: 1, Key: "k", Service: "print"}, ann)
 	check.Equal(t, "doubts", e.Effects(0).Send[0].Doubts, []zre.ID{ann})
 	e.Answered(1, nil, engine.ErrBusy)
-	check.Equal(t, "reports", e.Effects(0).Reports, []Report{{Kind: TryFailed, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
+	check.Equal(t, "reports", e.Effects(0).Reports, []Report{{Kind: NotReady, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
 }
 
 func TestANewEngineResumesFromTheFile(t *testing.T) {

@@ -285,7 +285,7 @@ func (s *script) settle() {
 }
 
 func (s *script) report(r Report) {
-	kinds := []string{"no receiver", "held", "try failed", "refused", "new ID", "namesake", "answer lost"}
+	kinds := []string{"no receiver", "held", "try failed", "not ready", "refused", "new ID", "namesake", "answer lost"}
 	words := fmt.Sprintln(r.Key, enginetest.Name(r.Peer), enginetest.Name(r.Former), r.Text)
 	s.printf("report %s: %s", kinds[r.Kind], strings.Join(strings.Fields(words), " "))
 }

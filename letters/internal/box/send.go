@@ -214,6 +214,9 @@ func (e *Engine) Answered(seq int64, answer []byte, err error) {
 		f.result.Reason = describe(err)
 		f.result.Doubts = c.Letter.Doubts
 		report.Kind = TryFailed
+		if errors.Is(err, engine.ErrBusy) || errors.Is(err, engine.ErrNoInstance) {
+			report.Kind = NotReady
+		}
 	}
 	e.fx.Save = append(e.fx.Save, f.result)
 	if err != nil {

@@ -103,9 +103,7 @@ func (p *peer) reverseRequested(now mono.Time, text string, cfg *Config, ticks *
 	if err != nil || !mayBeLossless {
 		return
 	}
-	if !p.visible() {
-		p.liveness.noteContact(now) // p has entered
-	}
+	p.liveness.noteContact(now)
 	p.path.reverse.requestedAt = now
 	p.path.reverse.requestedFor = Link(link)
 	ticks.markActive(p, p.reverseDue(cfg))

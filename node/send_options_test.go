@@ -29,6 +29,30 @@ func TestAWhisperThatDelaysOthersWaitsOnlyForSlowPeer(t *testing.T) {
 	}
 }
 
+func TestAPublicationThatDelaysNobodyRestartsSlowPeer(t *testing.T) {
+	ann := zre.ID{0xA0}
+	for _, batch := range []int{0, 1} {
+		s := newScript()
+		s.play(t, `config queuemsgs 1
+			start
+			10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1
+			manual-writes
+			20ms whisper A0000000 "stuck"`)
+		for _, step := range []struct {
+			until  string
+			delays bool
+		}{{"4s", true}, {"9s", false}, {"12s", true}} {
+			if err := s.e.Do(s.now, &WhisperTo{Peer: ann, DelaysOthers: step.delays, Batch: batch}, &s.fx); !errors.Is(err, ErrSlowPeer) {
+				t.Fatalf("a whisper to a full queue returns %v", err)
+			}
+			s.play(t, "run "+step.until)
+		}
+		if _, isConnected := s.e.Peer(ann); isConnected != (batch > 0) {
+			t.Errorf("Batch is %d, and the peer is connected: %v", batch, isConnected)
+		}
+	}
+}
+
 func TestALayerMessageNeedsConfirmationOnlyAsABatch(t *testing.T) {
 	for batch, want := range map[int]int{0: 0, 3: 1} {
 		s := newScript()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -206,8 +207,12 @@ func TestSessionsResumeOverSlowLinks(t *testing.T) {
 	})
 }
 
+// The inboxes are muted, because a short report would get through whole, and count as a contact.
 func TestTrickledBytesDoNotKeepAPeerAlive(t *testing.T) {
-	overLink(t, zyretest.Link{}, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+	var isMuted atomic.Bool
+	mute := wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return mutableInbox{simulated, &isMuted} }}
+	overLink(t, zyretest.Link{}, zyre.Config{Network: mute}, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+		isMuted.Store(true)
 		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 10})
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))
 		time.Sleep(latestExit)
@@ -215,6 +220,39 @@ func TestTrickledBytesDoNotKeepAPeerAlive(t *testing.T) {
 			t.Errorf("exits: %v", exits)
 		}
 	})
+}
+
+// mutableInbox is a network whose accepted connections discard what is written to them while isMuted is set.
+type mutableInbox struct {
+	zyre.Network
+	isMuted *atomic.Bool
+}
+
+func (n mutableInbox) Listen(network, address string) (net.Listener, error) {
+	l, err := n.Network.Listen(network, address)
+	return mutableListener{l, n.isMuted}, err
+}
+
+type mutableListener struct {
+	net.Listener
+	isMuted *atomic.Bool
+}
+
+func (l mutableListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return mutableConn{conn, l.isMuted}, err
+}
+
+type mutableConn struct {
+	net.Conn
+	isMuted *atomic.Bool
+}
+
+func (c mutableConn) Write(p []byte) (int, error) {
+	if c.isMuted.Load() {
+		return len(p), nil
+	}
+	return c.Conn.Write(p)
 }
 
 // wrapNetwork is a Config.Network that addStation replaces with a wrapper of the host's network.

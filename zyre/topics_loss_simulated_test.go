@@ -83,3 +83,20 @@ func TestARequestWaitsForAnEarlierSubscribe(t *testing.T) {
 		})
 	}
 }
+
+// The protocol lets a publisher of another implementation report that it has dropped messages.
+func TestAGapOfThePublisherIsReportedOncePerSession(t *testing.T) {
+	withTopicHosts(t, zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
+		s := sub.subscribe(t, "a")
+		if err := pub.WaitSubscribers(t.Context(), "a", 1); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []string{"(gap) a=1", "a=1"} {
+			if err := pub.Whisper(t.Context(), sub.ID(), []byte("ZTOP1 GAP"), []byte("3")); err != nil {
+				t.Fatal(err)
+			}
+			pub.publish(t, "a", "1")
+			wantMessages(t, s, want)
+		}
+	})
+}

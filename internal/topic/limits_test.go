@@ -168,6 +168,10 @@ func TestServedTopicsOfAnOverdueMemberAreLimited(t *testing.T) {
 	if served := member.requests.served; len(served) > 4 || served["0"] == 0 {
 		t.Errorf("the served topics are %v, want the current one and few others", served)
 	}
+	p.line(member.id, lineEnd)
+	if member.requests.served != nil {
+		t.Error("the served topics outlive an answer that asks for no values")
+	}
 }
 
 func FuzzReceive(f *testing.F) {

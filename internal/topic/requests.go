@@ -77,6 +77,18 @@ func (r *requests) serve(topic string, isAwaited bool) (after uint64, isPending 
 	return after, true
 }
 
+// forgetRemoved keeps served from growing without limit for a member that never answers.
+func (r *requests) forgetRemoved(values *store) {
+	if len(r.served) <= 2*len(values.list) {
+		return
+	}
+	for topic := range r.served { // in any order
+		if values.get(topic) == nil {
+			delete(r.served, topic)
+		}
+	}
+}
+
 // numberServed records that the values which were queued while the member was awaited are for the filters
 // that it has now sent.
 func (r *requests) numberServed() {

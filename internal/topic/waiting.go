@@ -2,7 +2,6 @@ package topic
 
 import (
 	"container/list"
-	"maps"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -112,8 +111,8 @@ func (e *Engine) queueValue(p *peer, m *Message, after, epoch uint64) {
 	if served, isPending := p.requests.serve(m.Topic, p.isAwaited); isPending {
 		after = min(after, served)
 	}
-	if p.isAwaited && len(p.requests.served) > 2*len(e.values.list) { // it may never answer
-		maps.DeleteFunc(p.requests.served, func(topic string, _ uint64) bool { return e.values.get(topic) == nil })
+	if p.isAwaited {
+		p.requests.forgetRemoved(&e.values)
 	}
 	if !p.refuses(m) {
 		p.waiting.room -= m.recordSize()

@@ -1,12 +1,14 @@
 package pipe
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -76,6 +78,32 @@ func TestARecipientThatExpiredEarlierFailsASession(t *testing.T) {
 		bob.host.PowerOff()
 		send()
 		ann.want(`"type":"EXIT"`)
+		if err := ann.finish(); !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("got %v, want ErrUnconfirmed", err)
+		}
+	})
+}
+
+// The message never leaves the publisher, which is still waiting for the member's filters.
+func TestAMemberThatCrashesBeforeItSendsFiltersFailsASession(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := startClient(t, lan, "ann", zyre.Config{})
+		defer ann.end()
+		ann.ask("subscribe", `"filter":"t"`, `"result":{}`)
+		time.Sleep(time.Minute)
+		ann.ask("publish", `"topic":"t"`, `"result":{}`)
+		bob := lan.Host("bob", func(ctx context.Context, _ string) error {
+			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Groups: []string{naming.TopicGroup}})
+			if err != nil {
+				return err
+			}
+			<-ctx.Done()
+			return node.Close(ctx)
+		})
+		time.Sleep(time.Second)
+		ann.ask("publish", `"topic":"t"`, `"result":{}`)
+		bob.Kill()
+		time.Sleep(time.Minute)
 		if err := ann.finish(); !errors.Is(err, zyre.ErrUnconfirmed) {
 			t.Errorf("got %v, want ErrUnconfirmed", err)
 		}

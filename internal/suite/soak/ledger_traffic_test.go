@@ -55,10 +55,6 @@ func (tr *traffic) start(m *member) error {
 	if err != nil {
 		return err
 	}
-	// This asks for the filters before the faults begin. See TestMessagesThatWereNotHeldAreReportedAsAGap in package zyre.
-	if err := m.node.Publish(m.ctx, "unsubscribed", nil); err != nil {
-		return err
-	}
 	// The readers outlive the member, because a node acknowledges messages until it is closed.
 	var readers sync.WaitGroup
 	pauses := rand.New(rand.NewPCG(m.rng.Uint64(), 0))

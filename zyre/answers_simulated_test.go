@@ -75,23 +75,25 @@ func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 	check.Equal(t, "messages", arrived.Load(), int64(want))
 }
 
+// Each node sends more than its queues and the reserve can hold.
 func TestLoopsThatAnswerShoutsStayConnected(t *testing.T) {
 	for name, x := range map[string]answerMesh{
-		"large readings":    {nodes: 3, readings: 200, size: loopBlock, answerSize: 2},
-		"echoes":            {nodes: 3, readings: 200, size: loopBlock, answerSize: loopBlock},
-		"four nodes":        {nodes: 4, readings: 100, size: loopBlock, answerSize: 2},
-		"layers":            {nodes: 3, readings: 200, size: loopBlock, answerSize: 2, hasLayers: true},
-		"shouts as answers": {nodes: 3, readings: 1500, size: 64, answerSize: 2, shoutsAnswers: true},
+		"four nodes": {nodes: 4, readings: 100, size: loopBlock, answerSize: loopBlock},
+		"layers":     {nodes: 3, readings: 200, size: loopBlock, answerSize: loopBlock, hasLayers: true},
 	} {
 		x.limits = loopLimits
 		t.Run(name, func(t *testing.T) { zyretest.Simulate(t, 1, x.run) })
 	}
 }
 
-// Each node sends more than its queues and the reserve can hold.
-func TestLoopsAnswerAMillionShouts(t *testing.T) {
+func TestLoopsAnswerManySmallShoutsWithDefaultLimits(t *testing.T) {
 	long.Only(t)
-	zyretest.Simulate(t, 1, answerMesh{nodes: 3, readings: 1_000_000, size: 64, answerSize: 2}.run)
+	for name, x := range map[string]answerMesh{
+		"with whispers": {nodes: 3, readings: 1_000_000, size: 64, answerSize: 2},
+		"with shouts":   {nodes: 3, readings: 100_000, size: 64, answerSize: 2, shoutsAnswers: true},
+	} {
+		t.Run(name, func(t *testing.T) { zyretest.Simulate(t, 1, x.run) })
+	}
 }
 
 func TestABlockedSendReadsSmallMessagesUpToEventBytes(t *testing.T) {

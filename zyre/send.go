@@ -63,7 +63,7 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
 		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
-		nodefx.DetailsOf(&n.mu.scratch.whisper).IsBehind = n.events.IsFull() || n.mu.credit.granting
+		nodefx.DetailsOf(&n.mu.scratch.whisper).IsBehind = n.events.IsFull()
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false

@@ -9,7 +9,7 @@ type Details struct {
 	Age time.Duration
 	// Zone is the interface index that the application sees in place of the zone of node.Up.Remote, unless it is 0.
 	Zone int
-	// IsBehind means that the application sends a node.WhisperTo while its event queue is holding up its peers.
+	// IsBehind means that the application sends a node.WhisperTo while its event queue is full.
 	IsBehind bool
 }
 

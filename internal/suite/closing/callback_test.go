@@ -174,3 +174,18 @@ func TestACallbackMayCallTheLayersOfAnotherNode(t *testing.T) {
 	inCallback(t, zyretest.Start(t, zyre.Config{}), func() { _, err = own.Call(t.Context(), "echo", nil) })
 	check.NoError(t, err)
 }
+
+func TestARefusedWriteDoesNotChangeTheMap(t *testing.T) {
+	t.Parallel()
+	in := openMap(t, func() {})
+	sm := in.value.(*shared.Map)
+	check.NoError(t, sm.Set(t.Context(), "kept", nil))
+	inCallback(t, in.node, func() {
+		_ = sm.Set(t.Context(), "new", nil) // TestLayersRefuseCallsFromCallbacks checks the errors.
+		_ = sm.Delete(t.Context(), "kept")
+	})
+	_, hasNew := sm.Get("new")
+	_, hasKept := sm.Get("kept")
+	check.Equal(t, "the keys new and kept", [2]bool{hasNew, hasKept}, [2]bool{false, true})
+	check.NoError(t, in.node.Shutdown(context.Background()))
+}

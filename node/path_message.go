@@ -23,7 +23,7 @@ const (
 	verbCallback = "callback" // NONCE: open a connection to the sender
 	verbPeer     = "peer"     // ID KEY ENDPOINT…: the sender relays to this peer
 	verbGone     = "gone"     // ID: the sender no longer does
-	verbUnrouted = "unrouted" // ID: like gone, but the sender still has a session with the peer; only in lossless sessions
+	verbUnrouted = "unrouted" // ID: like gone, but the sender has seen no sign of a crash; only in lossless sessions
 	verbReset    = "reset"    // forget all of the sender's introductions
 	verbLeaves   = "leaves"   // COUNT: the sender has that many leaves; only to leaves
 )

@@ -18,6 +18,7 @@ type pathState struct {
 	isQueued            bool // the peer is in introducer.queued
 	isPostponed         bool // the peer is in introducer.postponed
 	introductionRevised bool // this node has repeated the introduction with a better address, which it does only once
+	mayBeAlive          bool // its last session has ended without a sign of a crash: in an outage, or for a new session
 }
 
 // pathExtra is the part of pathState that a direct session does not need. It is allocated on

@@ -27,5 +27,8 @@ var fadeMutants = []scripted{
 	}, {
 		"fade-contact-ignored", "any contact with the peer restarts Expired", "extendUpTo",
 		`limit*cfg.Expired`, `0*limit*cfg.Expired`, denseFades + "light",
+	}, {
+		"fade-relay-reports-gone", "a relay does not report a timeout as a crash", "introducer.withdraw",
+		`(visible() || alive)`, `visible()`, denseFades + "saturating",
 	},
 }

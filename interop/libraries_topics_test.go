@@ -46,3 +46,19 @@ func TestLibrariesTakePartInTopics(t *testing.T) {
 		}
 	})
 }
+
+// Such a peer may not understand VALUE and NEWER, so it gets both kinds of messages as PUB.
+func TestALibraryThatSendsNoFiltersGetsEverything(t *testing.T) {
+	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
+		ctx := within(t, 2*stepTimeout)
+		us := startOurs(t, zyre.Config{})
+		peer.do("join", "group", "@topics/#")
+		peer.start(ctx)
+		peer.meet(ctx, us)
+		check.NoError(t, us.PublishRetained("home", []byte("20")))
+		check.NoError(t, us.Publish(ctx, "home", []byte("21")))
+		check.NoError(t, us.Flush(ctx))
+		records := "\x00\x04\x00\x00\x00\x02home20\x00\x00\x00\x00\x00\x0221"
+		peer.await(ctx, "WHISPER", sees(us), hasFrames([][]byte{[]byte("ZTOP1 PUB"), []byte(records)}))
+	})
+}

@@ -9,8 +9,14 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// unreadWarnDelay is how long a connection is paused without progress before the node logs it.
-const unreadWarnDelay = time.Second
+// unreadWarnDelay is how long a connection is paused without progress before the node logs it. A program
+// that receives events gets longer, because slow work and bursts that the reserve resolves cause short pauses.
+func (n *Node) unreadWarnDelay() time.Duration {
+	if n.events.HasBeenRead() {
+		return 5 * time.Second
+	}
+	return time.Second
+}
 
 // awaitRoom pauses the connection until the application's queue accepts msgs messages with bytes of
 // content. Meanwhile the engine does not consider the peer silent, and reports the application's
@@ -39,7 +45,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 		if progressed {
 			activeAt = now
 			n.step(&node.Consumed{Link: w.link})
-		} else if !warned && now.Sub(activeAt) >= unreadWarnDelay {
+		} else if !warned && now.Sub(activeAt) >= n.unreadWarnDelay() {
 			warned = true
 			n.noteUnread()
 		}

@@ -162,12 +162,16 @@ func TestOnlyAnExhaustedReserveWarnsWithoutALogger(t *testing.T) {
 			log.SetOutput(standard) // where slog.Default writes
 			startLoops(lan, zyre.Config{}, plainloop.Pattern{Greets: true}, count, loopBlock)
 			time.Sleep(time.Minute)
-			check.Equal(t, "warnings", len(standard), want)
+			check.Equal(t, "there are warnings", len(standard) > 0, want > 0)
+			remedies := 0
 			for len(standard) > 0 {
-				if line := <-standard; !strings.Contains(line, "different goroutines") {
-					t.Errorf("the warning has no remedy: %s", line)
+				if line := <-standard; strings.Contains(line, "different goroutines") {
+					remedies++
+				} else if !strings.Contains(line, "has stopped reading") {
+					t.Errorf("unexpected warning: %s", line)
 				}
 			}
+			check.Equal(t, "warnings with the remedy", remedies, want)
 		})
 	}
 }

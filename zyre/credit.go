@@ -78,7 +78,7 @@ func (n *Node) grantCredit(progress uint64) {
 			progress = sample
 			idle = 0
 		}
-		if idle == unreadWarnDelay {
+		if idle == n.unreadWarnDelay() {
 			n.noteUnread()
 		}
 		if !n.creditRound(idle) {

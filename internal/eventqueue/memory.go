@@ -5,7 +5,7 @@ const (
 	eventOverhead = 256 // an Event, and the smallest buffer that a read allocates
 	runOverhead   = 512 // a chunk, and the link.Batch of its run
 	frameOverhead = 32  // the slice of a content frame or its entry in a batch, with spare capacity
-	indexOverhead = 24  // the other entries of a message in a batch, with their spare capacity
+	indexOverhead = 64  // the other entries of a message in a batch, whose capacity may be four times its length
 	runMsgSize    = 8
 
 	// A run also holds the buffer of its read.

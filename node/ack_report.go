@@ -119,6 +119,7 @@ func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config, fx *Effe
 	p.acknowledged(now, received, cfg)
 	if isMoving {
 		b.movingReportedAt = now
+		b.ledger.futile.hasMoved = true
 		b.progressReportedAt = now
 		p.recordAlive(now, cfg, fx)
 	}

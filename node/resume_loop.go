@@ -18,6 +18,9 @@ type futileResumes struct {
 	since     mono.Time // when the first happened; valid if count > 0
 	count     int32     // reset when a message is acknowledged
 	exhausted bool      // the limit is exceeded, so the next tick ends the session
+	// hasMoved is true if a part of the next message has arrived. The path then carries large packets, but
+	// only briefly, as between fades.
+	hasMoved bool
 }
 
 // countResume records that the mailbox b replaces previous.
@@ -29,10 +32,15 @@ func (b *mailbox) countResume(now mono.Time, previous *mailbox, cfg *Config) {
 	case previous.awaitsResumeAck:
 		// Not even the last HELLO arrived. The peer is silent then, and expires in the usual way.
 	case f.count == 0:
-		*f = futileResumes{count: 1, since: now}
+		f.count = 1
+		f.since = now
 	default:
 		f.count++
-		f.exhausted = f.count > maxFutileResumes && now.Sub(f.since) >= cfg.Expired*2/3
+		span := cfg.Expired * 2 / 3
+		if f.hasMoved {
+			span += maxContactExtension * cfg.Expired
+		}
+		f.exhausted = f.count > maxFutileResumes && now.Sub(f.since) >= span
 	}
 }
 

@@ -17,7 +17,7 @@ type scene struct {
 
 var scenes = []scene{
 	{"light", func(*pair) {}, []uint64{216, 372}},
-	{"saturating", saturating, []uint64{3, 32, 2756}},
+	{"saturating", saturating, []uint64{3, 32, 2756, 3737}},
 	{"firstPublications", firstPublications, []uint64{3}},
 	{"lateEnter", lateEnter, []uint64{2}},
 	{"flapping", flapping, []uint64{45, 48}},

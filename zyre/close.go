@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -94,6 +95,9 @@ func (n *Node) Close(ctx context.Context) error {
 		if lost := n.withStreamLosses(lost); lost != nil {
 			if isDrained && isFlushed {
 				return lost
+			}
+			if !n.hasOwnLogger { // This is typical of a deferred call, whose result nobody sees.
+				defaultlog.Or(nil).Warn("the context of Close or Shutdown has ended, so messages are lost: pass a new one to allow more time", "error", lost)
 			}
 			return fmt.Errorf("%w: %w", cmp.Or(given.Err(), ctx.Err()), lost)
 		}

@@ -25,6 +25,8 @@ const (
 	// nextAbandonTimeout replaces abandonTimeout once a layer has been abandoned, so that several
 	// layers that hang on the same cause do not add a second each.
 	nextAbandonTimeout = 250 * time.Millisecond
+	// logTimeout is how long a blocked Config.Logger may delay the closing of the layers.
+	logTimeout = 250 * time.Millisecond
 )
 
 // OnShutdown registers f, which [Node.Shutdown] calls once before it closes the node. Functions run
@@ -185,7 +187,9 @@ func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
 	layers := hooks.LayersOf(&n.nodeHooks)
 	timeout := abandonTimeout
 	var errs []error
+	logKeepsUp := true
 	for l := layers.Top(); l != nil; l = layers.Top() {
+		logKeepsUp = logKeepsUp && n.asyncLog.Wait(ctx, logTimeout) // This layer may be where the log goes.
 		layerCtx, abort := context.WithCancelCause(ctx)
 		s.abortCurrent.Store(&abort)
 		result := make(chan error, 1)

@@ -86,24 +86,34 @@ func (q *Callbacks[T]) Dropped() uint64 {
 	return q.missed
 }
 
+// Wait waits until the application has taken all values. It reports false if the timeout or the end of ctx comes first.
+func (q *Callbacks[T]) Wait(ctx context.Context, timeout time.Duration) bool {
+	q.mu.Lock()
+	idle := q.idle
+	q.mu.Unlock()
+	if idle == nil {
+		return true
+	}
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	select {
+	case <-idle:
+		return true
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return false
+}
+
 // Close accepts no more values, and waits until the application has taken those that are
 // left. After DrainTimeout or the end of ctx, it drops the rest. A call that has not
 // returned may then still run.
 func (q *Callbacks[T]) Close(ctx context.Context) {
 	q.mu.Lock()
 	q.closed = true
-	idle := q.idle
 	q.mu.Unlock()
-	if idle == nil {
+	if q.Wait(ctx, DrainTimeout) {
 		return
-	}
-	timer := time.NewTimer(DrainTimeout)
-	defer timer.Stop()
-	select {
-	case <-idle:
-		return
-	case <-timer.C:
-	case <-ctx.Done():
 	}
 	q.mu.Lock()
 	q.waiting = nil

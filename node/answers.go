@@ -4,8 +4,10 @@ import "github.com/zyremesh/go-zyre/internal/nodefx"
 
 // Applications that shout to each other fill every queue between them, however large. If they also answer the shouts
 // from their event loops, each loop ends up waiting for room that only the next one can make. So while an application
-// is behind with its events, its whispers get room that shouts cannot take. That room only has to hold the answers to
-// the shouts that are already in flight, because this node's own shouts wait as long as it is in use.
+// is behind with its events, its answers get room that shouts cannot take. That room only has to hold the answers to
+// the shouts that are already in flight, because this node's own shouts wait as long as it is in use. The driver
+// decides what is an answer: one whisper for each shout that the application has just received. Any other whisper
+// waits as usual, because a forwarder would fill the room for good, and the peer's calls would wait behind it.
 
 // With answers, a queue may reach this many times Limits.QueueMsgs and Limits.QueueBytes.
 const (
@@ -14,11 +16,10 @@ const (
 )
 
 // admitAnswer reports whether c, which has size bytes, may be sent without room or credit, and accounts for it.
-// A peer that gets no shouts from this node, or sends nothing, has no part in such a cycle.
+// A peer that gets no shouts from this node has no part in such a cycle.
 func (e *Engine) admitAnswer(p *peer, c *WhisperTo, size int) bool {
 	b := p.mailbox
-	mayBeAnswer := nodefx.DetailsOf(c).IsBehind && b.ledger.hasShouts && p.recv.received > 0
-	if !mayBeAnswer || !p.acceptsMessages() || (e.cfg.IsLayer != nil && e.cfg.IsLayer(c.Content)) {
+	if !nodefx.DetailsOf(c).IsAnswer || !b.ledger.hasShouts || !p.acceptsMessages() {
 		return false
 	}
 	limits := &e.cfg.Limits

@@ -91,8 +91,8 @@ func (c *LeaveGroup) String() string { return "leave " + c.Group }
 
 func (c *WhisperTo) String() string {
 	var b strings.Builder
-	if nodefx.DetailsOf(c).IsBehind {
-		b.WriteString("behind ")
+	if nodefx.DetailsOf(c).IsAnswer {
+		b.WriteString("answer ")
 	}
 	b.WriteString("whisper " + short(c.Peer))
 	writeFrames(&b, c.Content)

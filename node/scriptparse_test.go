@@ -233,9 +233,9 @@ func (s *script) parseCommand(l *enginetest.Line) Command {
 		return &LeaveGroup{Group: l.Text()}
 	case "whisper":
 		return &WhisperTo{Peer: s.parseID(l), Content: parseFrames(l)}
-	case "behind":
+	case "answer":
 		c := &WhisperTo{Peer: s.parseID(l.After("whisper")), Content: parseFrames(l)}
-		nodefx.DetailsOf(c).IsBehind = true
+		nodefx.DetailsOf(c).IsAnswer = true
 		return c
 	case "shout":
 		return &ShoutTo{Group: l.Text(), Content: parseFrames(l)}

@@ -14,6 +14,35 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
+// A receiveLoop passes the events of a node to handle, until ctx is done.
+type receiveLoop func(ctx context.Context, node *zyre.Node, handle func(*zyre.Event))
+
+func withRecv(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
+	for ev := range node.Events(ctx) {
+		handle(&ev)
+	}
+}
+
+func withRecvBatch(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
+	for buf := make([]zyre.Event, 64); ; {
+		n, err := node.RecvBatch(ctx, buf)
+		if err != nil {
+			return
+		}
+		for i := range n {
+			handle(&buf[i])
+		}
+	}
+}
+
+func withBorrow(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
+	for ev, err := range node.Borrow(ctx) {
+		if err == nil {
+			handle(ev)
+		}
+	}
+}
+
 // An answerMesh is a mesh of equal programs. Each shouts readings from one goroutine, and answers those of the others
 // from its event loop.
 type answerMesh struct {
@@ -22,11 +51,15 @@ type answerMesh struct {
 	limits           zyre.Limits
 	hasLayers        bool // so the nodes limit each other with credit
 	shoutsAnswers    bool
+	receive          receiveLoop // withRecv if nil
 }
 
 func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 	const reading, answer = 0, 1 // the first byte
 	var arrived, exits atomic.Int64
+	if x.receive == nil {
+		x.receive = withRecv
+	}
 	program := func(ctx context.Context, _ string) error {
 		node := check.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}, Limits: x.limits, Logger: silentLogger}))
 		defer node.Close(ctx)
@@ -41,16 +74,16 @@ func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 			}
 		}()
 		body := append([]byte{answer}, make([]byte, x.answerSize-1)...)
-		for ev := range node.Events(ctx) {
+		x.receive(ctx, node, func(ev *zyre.Event) {
 			if ev.Kind == zyre.Exit {
 				exits.Add(1)
 			}
 			if len(ev.Frames) == 0 {
-				continue
+				return
 			}
 			arrived.Add(1)
 			if ev.Frames[0][0] != reading {
-				continue
+				return
 			}
 			time.Sleep(100 * time.Microsecond)
 			if x.shoutsAnswers {
@@ -58,7 +91,7 @@ func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 			} else {
 				_ = node.Whisper(ctx, ev.Peer, body)
 			}
-		}
+		})
 		return nil
 	}
 	for i := range x.nodes {
@@ -80,6 +113,8 @@ func TestLoopsThatAnswerShoutsStayConnected(t *testing.T) {
 	for name, x := range map[string]answerMesh{
 		"four nodes": {nodes: 4, readings: 100, size: loopBlock, answerSize: loopBlock},
 		"layers":     {nodes: 3, readings: 200, size: loopBlock, answerSize: loopBlock, hasLayers: true},
+		"RecvBatch":  {nodes: 3, readings: 100, size: loopBlock, answerSize: loopBlock, receive: withRecvBatch},
+		"Borrow":     {nodes: 3, readings: 100, size: loopBlock, answerSize: loopBlock, receive: withBorrow},
 	} {
 		x.limits = loopLimits
 		t.Run(name, func(t *testing.T) { zyretest.Simulate(t, 1, x.run) })
@@ -94,6 +129,95 @@ func TestLoopsAnswerManySmallShoutsWithDefaultLimits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { zyretest.Simulate(t, 1, x.run) })
 	}
+}
+
+// The forwarder has shouted to the slow node, which shouts more often than it receives. The forwarded whispers
+// answer none of that, so they must wait for credit, and leave the connection free for calls and topics.
+func TestAForwarderKeepsThePaceOfASlowPeerThatShouts(t *testing.T) {
+	for name, receive := range map[string]receiveLoop{"Recv": withRecv, "Borrow": withBorrow} {
+		t.Run(name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { forwardToSlowShouter(t, lan, receive) })
+		})
+	}
+}
+
+func forwardToSlowShouter(t *testing.T, lan *zyretest.LAN, receive receiveLoop) {
+	config := func(name string) zyre.Config {
+		return zyre.Config{Name: name, Groups: []string{"G"}, Logger: silentLogger}
+	}
+	slow, _ := addLoopNode(lan, config("slow"), func(ctx context.Context, node *zyre.Node) {
+		go func() {
+			for node.Shout(ctx, "G", []byte("status")) == nil {
+				time.Sleep(100 * time.Millisecond)
+			}
+		}()
+		withRecv(ctx, node, func(*zyre.Event) { time.Sleep(200 * time.Millisecond) })
+	})
+	forwarder, _ := addLoopNode(lan, config("forwarder"), func(ctx context.Context, node *zyre.Node) {
+		receive(ctx, node, func(ev *zyre.Event) {
+			if ev.Kind == zyre.Whisper {
+				_ = node.Whisper(ctx, slow.ID(), ev.Frames...)
+			}
+		})
+	})
+	echo := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
+	check.Must(check.Must(service.Of(slow)).Serve("echo", echo))
+	caller := check.Must(service.Of(forwarder))
+	time.Sleep(5 * time.Second)
+	check.NoError(t, forwarder.Shout(t.Context(), "G", []byte("hello")))
+	addLoopNode(lan, zyre.Config{Name: "source", Logger: silentLogger}, func(ctx context.Context, node *zyre.Node) {
+		_, err := node.WaitPeer(ctx, "forwarder")
+		for body := make([]byte, 32<<10); err == nil; time.Sleep(50 * time.Millisecond) {
+			err = node.Whisper(ctx, forwarder.ID(), body)
+		}
+	})
+	for range 10 {
+		time.Sleep(3 * time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		_, err := caller.Call(ctx, "echo", nil)
+		cancel()
+		check.NoError(t, err)
+	}
+	// The slow node would have had to use its reserve for whispers without credit.
+	wantQueued(t, slow, loopLimits.EventBytes/2, loopLimits.EventBytes*3/2)
+	wantQueued(t, forwarder, loopLimits.EventBytes/2, loopLimits.EventBytes*3/2)
+}
+
+func TestEachShoutAllowsOneAnswerToAFullQueue(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		node, _ := addLoopNode(lan, zyre.Config{Name: "node", Groups: []string{"G"}, Logger: silentLogger}, nil)
+		peer, _ := addLoopNode(lan, zyre.Config{Name: "peer", Groups: []string{"G"}, Logger: silentLogger}, nil)
+		check.Must(node.Handle("LAYER", func(*zyre.Event) {}))
+		time.Sleep(2 * time.Second)
+		block := make([]byte, loopBlock)
+		isSent := func(send func(context.Context) error) bool {
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+			defer cancel()
+			return send(ctx) == nil
+		}
+		fill := func(from *zyre.Node) {
+			for isSent(func(ctx context.Context) error { return from.Shout(ctx, "G", block) }) {
+			}
+		}
+		whisper := func(frames ...[]byte) bool {
+			return isSent(func(ctx context.Context) error { return node.Whisper(ctx, peer.ID(), frames...) })
+		}
+		receiveShout := func() {
+			for check.Must(node.Recv(t.Context())).Kind != zyre.Shout {
+			}
+		}
+		fill(node)
+		check.NoError(t, peer.Shout(t.Context(), "G", block))
+		receiveShout()
+		check.Equal(t, "an answer while the event queue has room", whisper(block), false)
+		fill(peer)
+		receiveShout()
+		receiveShout()
+		check.Equal(t, "a message of a layer", whisper([]byte("LAYER"), block), false)
+		check.Equal(t, "an answer that is too large", whisper(make([]byte, 4*loopLimits.QueueBytes)), false)
+		check.Equal(t, "an answer", whisper(block), true)
+		check.Equal(t, "a second answer", whisper(block), false)
+	})
 }
 
 func TestABlockedSendReadsSmallMessagesUpToEventBytes(t *testing.T) {

@@ -30,8 +30,8 @@ type Limits struct {
 	// without security) that holds much on several connections loses its own first.
 	Unfinished int
 
-	// While the event queue is full, whispers to a peer that this node shouts to may fill its queue to 16
-	// times QueueMsgs and three times QueueBytes, because they may be answers: see [Node.Whisper].
+	// While the event queue is full, whispers that answer a peer's shouts may fill its queue to 16 times
+	// QueueMsgs and three times QueueBytes, if this node also shouts to that peer: see [Node.Whisper].
 	QueueMsgs  int // messages queued for one peer: 65,536
 	QueueBytes int // size of the messages queued for one peer: 64 MiB
 

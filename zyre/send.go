@@ -40,9 +40,10 @@ type sendScratch struct {
 // and Limits.QueueBytes) or the peer has asked this node to slow down, it blocks until
 // there is room, ctx is done, or the peer exits.
 //
-// Whisper may be called from the loop that receives events. Whispers that answer shouts get room
-// that this node's own shouts cannot take, so programs that shout from a second goroutine can answer
-// each other at any volume. Other loops that block each other for a second read on into a reserve.
+// Whisper may be called from the loop that receives events. The loop can answer each shout with one
+// whisper to its sender, before it receives again. That whisper gets room that this node's own shouts
+// cannot take, so programs that shout from a second goroutine can answer each other at any volume.
+// Other loops that block each other for a second read on into a reserve.
 // With the default Limits, each of two loops can thus fall behind by 192 MiB or a million messages,
 // and each of three or more by 64 MiB. Beyond that, the node logs a warning, and the session ends
 // after Config.SlowPeer. Send from a second goroutine if you need more, or if you cannot let one slow
@@ -63,12 +64,16 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
 		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
-		nodefx.DetailsOf(&n.mu.scratch.whisper).IsBehind = n.events.IsFull()
+		isAnswer := n.events.IsFull() && !n.isLayer(n.mu.scratch.frames) && n.events.HasUnanswered(peer)
+		nodefx.DetailsOf(&n.mu.scratch.whisper).IsAnswer = isAnswer
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false
 		if errors.Is(err, ErrSlowPeer) && n.answersEndedSession(&n.mu.scratch.whisper) {
 			return ErrUnknownPeer
+		}
+		if err == nil && isAnswer {
+			n.events.NoteAnswer(peer)
 		}
 		if err == nil && n.mu.observers.wantMessages {
 			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.mu.scratch.frames), Bytes: framing.Size(n.mu.scratch.frames)})

@@ -131,6 +131,7 @@ func (q *Queue) popChunk() *chunk {
 		return nil
 	}
 	c := q.cur
+	q.unanswered.setChunk(c)
 	q.mu.Lock()
 	q.cur = nil
 	q.mu.Unlock()

@@ -103,6 +103,8 @@ type Queue struct {
 	// The chunk that a receiver has removed from the list and not returned completely.
 	take sync.Mutex // locked before mu
 	cur  *chunk     // written with take and mu, so either allows reading it
+
+	unanswered unanswered // guarded by take
 }
 
 // New returns a queue that is full at maxMsgs whispers and shouts, or maxBytes of content.
@@ -340,7 +342,7 @@ func (q *Queue) fill(buf []Event) (n int) {
 	defer q.take.Unlock()
 	for bytes := 0; n < len(buf) && bytes < maxBatchBytes; {
 		if q.cur == nil && !q.takeChunk() {
-			return n
+			break
 		}
 		bytes += q.cur.bytes
 		var k int
@@ -357,6 +359,10 @@ func (q *Queue) fill(buf []Event) (n int) {
 			q.finishRun(q.cur)
 		}
 	}
+	if n == 0 {
+		return 0
+	}
+	q.unanswered.setEvents(buf[:n])
 	if !q.hasWaiter() {
 		return n
 	}

@@ -42,6 +42,7 @@ func (q *Queue) Next(ctx context.Context) (ev Event, err error) {
 	ev.Name = c.run.name
 	ev.Frames = q.copyNext(c, c.n-c.done)
 	c.done++
+	q.unanswered.reset()
 	q.take.Unlock()
 	q.progress.tick()
 	return ev, nil

@@ -9,8 +9,9 @@ type Details struct {
 	Age time.Duration
 	// Zone is the interface index that the application sees in place of the zone of node.Up.Remote, unless it is 0.
 	Zone int
-	// IsBehind means that the application sends a node.WhisperTo while its event queue is full.
-	IsBehind bool
+	// IsAnswer means that the application sends a node.WhisperTo while its event queue is full, and that it has
+	// just received a shout of that peer which no other whisper has answered.
+	IsAnswer bool
 }
 
 // DetailSlot holds the Details of the value that embeds it.

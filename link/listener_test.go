@@ -387,3 +387,23 @@ func TestAcceptContinuesAfterAnError(t *testing.T) {
 		t.Errorf("%d errors counted", n)
 	}
 }
+
+func TestAListenerBeginsNoHandshakeWhileItsGuardIsLocked(t *testing.T) {
+	cfg := router
+	cfg.Guard = new(sync.Mutex)
+	l, err := Listen(within(t), "127.0.0.1:0", cfg, func(c *Conn) { c.Close() })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	cfg.Guard.Lock()
+	nc := host{Listener: l}.knock(t)
+	write(t, nc, greetingBytes("NULL", 1))
+	_ = nc.SetReadDeadline(time.Now().Add(50 * time.Millisecond))
+	if n, err := nc.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("read %d bytes, with the error %v", n, err)
+	}
+	cfg.Guard.Unlock()
+	deadline(t, nc)
+	expect(t, nc, []byte{0xff})
+}

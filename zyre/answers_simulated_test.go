@@ -14,35 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A receiveLoop passes the events of a node to handle, until ctx is done.
-type receiveLoop func(ctx context.Context, node *zyre.Node, handle func(*zyre.Event))
-
-func withRecv(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
-	for ev := range node.Events(ctx) {
-		handle(&ev)
-	}
-}
-
-func withRecvBatch(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
-	for buf := make([]zyre.Event, 64); ; {
-		n, err := node.RecvBatch(ctx, buf)
-		if err != nil {
-			return
-		}
-		for i := range n {
-			handle(&buf[i])
-		}
-	}
-}
-
-func withBorrow(ctx context.Context, node *zyre.Node, handle func(*zyre.Event)) {
-	for ev, err := range node.Borrow(ctx) {
-		if err == nil {
-			handle(ev)
-		}
-	}
-}
-
 // An answerMesh is a mesh of equal programs. Each shouts readings from one goroutine, and answers those of the others
 // from its event loop.
 type answerMesh struct {
@@ -51,14 +22,14 @@ type answerMesh struct {
 	limits           zyre.Limits
 	hasLayers        bool // so the nodes limit each other with credit
 	shoutsAnswers    bool
-	receive          receiveLoop // withRecv if nil
+	receive          receiveLoop // withEvents if nil
 }
 
 func (x answerMesh) run(t *testing.T, lan *zyretest.LAN) {
 	const reading, answer = 0, 1 // the first byte
 	var arrived, exits atomic.Int64
 	if x.receive == nil {
-		x.receive = withRecv
+		x.receive = withEvents
 	}
 	program := func(ctx context.Context, _ string) error {
 		node := check.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}, Limits: x.limits, Logger: silentLogger}))
@@ -134,7 +105,7 @@ func TestLoopsAnswerManySmallShoutsWithDefaultLimits(t *testing.T) {
 // The forwarder has shouted to the slow node, which shouts more often than it receives. The forwarded whispers
 // answer none of that, so they must wait for credit, and leave the connection free for calls and topics.
 func TestAForwarderKeepsThePaceOfASlowPeerThatShouts(t *testing.T) {
-	for name, receive := range map[string]receiveLoop{"Recv": withRecv, "Borrow": withBorrow} {
+	for name, receive := range map[string]receiveLoop{"Recv": withEvents, "Borrow": withBorrow} {
 		t.Run(name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { forwardToSlowShouter(t, lan, receive) })
 		})
@@ -151,7 +122,7 @@ func forwardToSlowShouter(t *testing.T, lan *zyretest.LAN, receive receiveLoop) 
 				time.Sleep(100 * time.Millisecond)
 			}
 		}()
-		withRecv(ctx, node, func(*zyre.Event) { time.Sleep(200 * time.Millisecond) })
+		withEvents(ctx, node, func(*zyre.Event) { time.Sleep(200 * time.Millisecond) })
 	})
 	forwarder, _ := addLoopNode(lan, config("forwarder"), func(ctx context.Context, node *zyre.Node) {
 		receive(ctx, node, func(ev *zyre.Event) {

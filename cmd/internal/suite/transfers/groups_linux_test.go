@@ -118,7 +118,7 @@ func TestAnInboxGivesGroupPermissionsToNoOtherGroup(t *testing.T) {
 		ownedEntry{"tree/staff", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/staff/file", 0o666, primaryGroup},
 		ownedEntry{"tree/foreign", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"tree/foreign/file", 0o666, primaryGroup},
 		ownedEntry{"tree/staff/team", 0o660, teamGroup},
-		ownedEntry{"plain", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"plain/tree", fs.ModeDir | 0o755, primaryGroup},
+		ownedEntry{"plain", fs.ModeDir | 0o755, primaryGroup}, ownedEntry{"plain/tree", fs.ModeDir | 0o700, primaryGroup},
 		ownedEntry{"plain/tree/staff", setgidDir | 0o775, staffGroup}, ownedEntry{"plain/tree/foreign", setgidDir | 0o775, foreignGroup},
 	)
 	port := clitest.Port(t)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -65,9 +66,22 @@ func (e *Engine) passesBarrier(now, caughtUp mono.Time, w *barrierWait, fx *Effe
 		return true
 	}
 	isSilent := now.Sub(max(caughtUp, p.liveness.lastHeard)) >= p.scaledTimeout(barrierTimeout, dialRoundTrips)
+	return isSilent || e.isAnswered(now, w, fx)
+}
+
+// Echo is like Barrier for one peer, but never gives up. The first call of isAnswered sends the PING. Its result is
+// true only once the answer has arrived, or if the peer does not answer PINGs at all.
+func (e *Engine) Echo(id zre.ID) (isAnswered func(now mono.Time, fx *Effects) bool) {
+	w := &barrierWait{peer: e.peers.get(id)}
+	return func(now mono.Time, fx *Effects) bool {
+		return !e.stopping && w.peer != nil && !w.peer.removed && e.isAnswered(now, w, fx)
+	}
+}
+
+// isAnswered sends the PING of w if necessary, and reports whether it has been answered.
+func (e *Engine) isAnswered(now mono.Time, w *barrierWait, fx *Effects) bool {
+	p := w.peer
 	switch {
-	case isSilent:
-		return true
 	case !p.canSend():
 		return false
 	case w.mailbox != p.mailbox:

@@ -47,10 +47,13 @@ type topicDriver struct {
 	results   []error
 	kindFrame []byte
 
-	order    filterOrder           // guarded by Node.mu
-	requests map[ID]*filterRequest // guarded by Node.mu
-	gaps     gapTable              // guarded by mu
-	denied   atomic.Uint64         // messages that left a queue after their publisher had lost its permission
+	// Guarded by Node.mu.
+	order            filterOrder
+	requests         map[ID]*filterRequest
+	checksRequestsAt mono.Time
+
+	gaps   gapTable      // guarded by mu
+	denied atomic.Uint64 // messages that left a queue after their publisher had lost its permission
 
 	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
 	mu            sync.Mutex

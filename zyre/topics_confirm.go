@@ -15,11 +15,18 @@ const noEpoch = topic.NoEpoch
 // lateAnswerTimeout is how long a member stays pending after it has received the request for its filters late.
 const lateAnswerTimeout = 5 * time.Second
 
-// A filterRequest lets a wait for subscribers tell two kinds of overdue members apart. It is pointless to wait for
-// one that has received the request for its filters, and ignores it. One that is unreachable may still answer.
+// requestCheckInterval is the least time between the steps of checkRequest. Most members answer before the first.
+const requestCheckInterval = 500 * time.Millisecond
+
+// A filterRequest tells two kinds of overdue members apart. It is pointless to wait for one that has received the
+// request for its filters, and ignores it. One that is unreachable may still answer.
 type filterRequest struct {
 	mark    *node.Mark // nil once the member has confirmed the request
 	waitEnd mono.Time  // the member is pending at least until then
+	checkAt mono.Time  // when checkRequest takes its next step; mono.Never after the last
+	// isEchoed reports whether the member has answered a PING that it got after it had confirmed the request. Its
+	// filters would have arrived before that answer, but not necessarily before an acknowledgment.
+	isEchoed func(mono.Time, *node.Effects) bool
 }
 
 // startEpoch implements topicHooks.startEpoch.
@@ -58,25 +65,58 @@ func (t *topicDriver) confirmRequest(now mono.Time, b topic.Backlog) {
 	}
 	if isDecided, _ := t.n.mu.engine.Confirm(now, r.mark, nil, &t.n.mu.fx); isDecided {
 		r.mark = nil
+		r.checkAt = now.Add(requestCheckInterval)
 	} else {
 		r.waitEnd = now.Add(lateAnswerTimeout)
 	}
 }
 
+// checkRequests tells the engine which members ignore the request for their filters. The caller must hold Node.mu.
+func (t *topicDriver) checkRequests(now mono.Time) {
+	if now < t.checksRequestsAt || !t.n.mu.phase.active() {
+		return
+	}
+	t.checksRequestsAt = now.Add(requestCheckInterval)
+	t.pollAwaited(now, t.checkRequest)
+}
+
+// checkRequest takes one step toward finding out whether a member ignores the request. The caller must hold Node.mu
+// and mu, and perform the effects.
+func (t *topicDriver) checkRequest(now mono.Time, b topic.Backlog) {
+	r := t.requests[b.Peer]
+	switch {
+	case r == nil || now < r.checkAt:
+	case r.mark != nil:
+		t.confirmRequest(now, b)
+	case r.isEchoed(now, &t.n.mu.fx):
+		r.checkAt = mono.Never
+		t.engine.Ignores(now, b.Peer)
+	}
+}
+
+// pollAwaited calls poll, with mu held, for each member that has not sent its filters, and then performs the effects.
+// The caller must hold Node.mu.
+func (t *topicDriver) pollAwaited(now mono.Time, poll func(mono.Time, topic.Backlog)) {
+	t.mu.Lock()
+	awaited := t.engine.Awaited()
+	for _, b := range awaited {
+		poll(now, b)
+	}
+	t.mu.Unlock() // The effects may cause events, which the driver observes.
+	if len(awaited) > 0 {
+		t.n.perform()
+		t.n.mu.alarm.Set(now, t.n.mu.engine.Next())
+	}
+}
+
 // pending implements topicHooks.pending.
 func (t *topicDriver) pending(now mono.Time) (list []hooks.Pending) {
-	t.mu.Lock()
-	for _, b := range t.engine.Awaited() {
+	t.pollAwaited(now, func(now mono.Time, b topic.Backlog) {
 		t.confirmRequest(now, b)
 		list = append(list, hooks.Pending{
 			Kind: hooks.PendingFilters, ID: b.Peer, HasHello: true, Name: b.Name, HasRefused: t.ignoresRequest(now, b),
 		})
-	}
-	t.mu.Unlock() // The effects may cause events, which the driver observes.
-	if len(list) > 0 {
-		t.n.perform()
-		t.n.mu.alarm.Set(now, t.n.mu.engine.Next())
-	}
+	})
 	return list
 }
 
@@ -91,7 +131,10 @@ func (t *topicDriver) noteSent(w *topic.Whisper) {
 	n := t.n
 	switch {
 	case w.Kind == topic.Watch:
-		t.requests[w.To] = &filterRequest{mark: n.mu.engine.MarkWhisper(n.clock.now(), w.To)}
+		now := n.clock.now()
+		t.requests[w.To] = &filterRequest{
+			mark: n.mu.engine.MarkWhisper(now, w.To), checkAt: now.Add(requestCheckInterval), isEchoed: n.mu.engine.Echo(w.To),
+		}
 	case w.Messages > 0:
 		for _, f := range n.mu.flushes.calls {
 			if w.Epoch < f.epoch {

@@ -123,6 +123,7 @@ func (t *topicDriver) flush() (result flushResult) {
 	n.mu.Lock()
 	defer n.unlock()
 	now := n.clock.now()
+	t.checkRequests(now)
 	t.mu.Lock()
 	if t.engine.Tick(now) {
 		t.progress.Broadcast()
@@ -141,6 +142,10 @@ func (t *topicDriver) flush() (result flushResult) {
 		result.hasRoomForValues = t.engine.Pace(func(peer ID, sent int) int {
 			return n.mu.engine.Pace(now, peer, sent, &n.mu.fx)
 		})
+	}
+	if t.engine.Dismiss(now) {
+		t.logNotes()
+		t.progress.Broadcast()
 	}
 	n.mu.topics.awaitsWindow = t.engine.AwaitsWindow()
 	t.mu.Unlock()
@@ -240,7 +245,7 @@ func (t *topicDriver) warn(note node.Note) { t.n.logLimiter.writeAt(slog.LevelWa
 
 // drain rejects further messages, and waits until the node has accepted those that were published. It
 // needs no timeout of its own: the node disconnects a peer that stops reading, and the engine sends
-// everything to one that does not answer. drain reports false if ctx ends first.
+// everything to one that does not answer, or dismisses it. drain reports false if ctx ends first.
 func (t *topicDriver) drain(ctx context.Context) bool {
 	ended := ctx.Done()
 	var grace <-chan time.Time

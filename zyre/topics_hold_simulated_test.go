@@ -212,3 +212,37 @@ func TestCloseReportsWhatAMemberMissesBeforeItAnswers(t *testing.T) {
 		})
 	}
 }
+
+// addSlowMuteMember adds a member that never sends its filters, and receives one event every 100 ms.
+func addSlowMuteMember(lan *zyretest.LAN) {
+	cfg := zyre.Config{Name: "mute", Groups: []string{naming.TopicGroup}, Logger: silentLogger}
+	addLoopNode(lan, cfg, func(ctx context.Context, node *zyre.Node) {
+		withEvents(ctx, node, func(*zyre.Event) { time.Sleep(100 * time.Millisecond) })
+	})
+	time.Sleep(2 * time.Second)
+}
+
+func TestASlowMemberThatNeverAnswersIsDismissed(t *testing.T) {
+	for name, c := range map[string]struct {
+		count int // of messages; the hold has room for 160
+		end   func(*zyre.Node, context.Context) error
+	}{
+		"Publish": {600, (*zyre.Node).Close},
+		"Flush":   {150, (*zyre.Node).Flush},
+		"Close":   {150, (*zyre.Node).Close},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withTopicHosts(t, zyre.Config{Discard: true}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+				addSlowMuteMember(lan)
+				s := sub.subscribe(t, "a")
+				start := time.Now()
+				pub.publishBulk(t, "a", c.count)
+				if err := c.end(pub.Node, t.Context()); err != nil || time.Since(start) > 13*time.Second {
+					t.Errorf("the result is %v after %v, want success after about 10 s", err, time.Since(start))
+				}
+				check.Equal(t, "messages at the subscriber", len(readAll(s)), c.count)
+				check.Equal(t, "a warning", strings.Contains(pub.log.String(), "ignores the request"), true)
+			})
+		})
+	}
+}

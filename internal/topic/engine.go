@@ -64,6 +64,7 @@ type peer struct {
 	isAwaited   bool      // is in Engine.awaited; its outbox is unfiltered
 	dueAt       mono.Time // when an awaited peer becomes overdue
 	isOverdue   bool      // it is awaited, and its outbox is sent nevertheless
+	graceEnd    mono.Time // until when it may delay this node although it ignores Watch; mono.Never unless it does
 	linkRoom    int       // bytes that its link takes without delay; valid while it is overdue
 	outbox      outbox
 	lastSearch  uint64 // the search that found it last
@@ -104,6 +105,7 @@ const (
 	noteUnreachable = "a subscriber's limits are too low for any topic message"
 	noteUnsent      = "could not send a topic message"
 	noteOverdue     = "a member of the topic group has not sent its filters, and is sent every message until it does"
+	noteDismissed   = "a member of the topic group ignores the request for its filters, and is too slow for every message, so it is sent none"
 	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
 
@@ -174,7 +176,7 @@ func (e *Engine) findPeer(id zre.ID) (index int, found bool) {
 func (e *Engine) peer(id zre.ID) *peer {
 	i, found := e.findPeer(id)
 	if !found {
-		e.peers = slices.Insert(e.peers, i, &peer{id: id, dueAt: mono.Never})
+		e.peers = slices.Insert(e.peers, i, &peer{id: id, dueAt: mono.Never, graceEnd: mono.Never})
 	}
 	return e.peers[i]
 }

@@ -2,9 +2,11 @@ package topic
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // A member is awaited from its JOIN until it has sent its filters. It is on every route, and its outbox
@@ -13,10 +15,14 @@ import (
 // Silence does not show what a member wants, and memory is limited. So after answerTimeout, the member is
 // overdue, and counts as subscribed to "#" until it answers. It is then sent only what its link takes without
 // delay, and what exceeds the hold. During an outage, most messages thus stay where the answer can filter them.
+//
+// A member that has received Watch, and whose later messages arrive without the answer, ignores the request. It is
+// sent only what its link takes, and may delay this node for another answerTimeout. If it does so after that, it is
+// dismissed: it then counts as having no filters.
 
 const (
 	// answerTimeout is how long a member that has not answered Watch can delay Publish, Flush and Close. Like any
-	// subscriber, it also delays them if it does not read.
+	// subscriber, it also delays them if it reads slowly, until it is dismissed.
 	answerTimeout = 5 * time.Second
 	// minHold is the least share of Engine.HoldBytes.
 	minHold = 1 << 20
@@ -44,7 +50,8 @@ func (e *Engine) hasBatch(p *peer) bool {
 	case p.isHeld() || p.outbox.isEmpty():
 		return false
 	case p.isOverdue:
-		return p.linkRoom > 0 || p.outbox.bytes > e.holdLimit() || e.isClosing
+		mustLeaveHold := p.outbox.bytes > e.holdLimit() || e.isClosing
+		return p.linkRoom > 0 || (mustLeaveHold && p.graceEnd == mono.Never)
 	}
 	return true
 }
@@ -65,10 +72,32 @@ func (e *Engine) endHolds(now mono.Time) (hasEnded bool) {
 	return hasEnded
 }
 
+// Ignores records that an awaited member has received Watch, and that no answer is on its way.
+func (e *Engine) Ignores(now mono.Time, id zre.ID) {
+	if i, found := e.findPeer(id); found && e.peers[i].isAwaited {
+		p := e.peers[i]
+		p.graceEnd = max(now, p.dueAt).Add(answerTimeout)
+	}
+}
+
+// Dismiss ends the wait for the members that ignore Watch, and for whose links Publish, Flush or Close has to wait.
+// The driver calls it after Pace. It reports whether there are any.
+func (e *Engine) Dismiss(now mono.Time) (hasDismissed bool) {
+	for _, p := range e.paced {
+		if now >= p.graceEnd && (e.isFull(p) || e.isClosing || p.backlog().Epoch < e.epoch) {
+			e.note(p.id, noteDismissed, strconv.Quote(p.name))
+			e.answered(p)
+			hasDismissed = true
+		}
+	}
+	return hasDismissed
+}
+
 // answered releases the messages that match the filters of p, and discards the others.
 func (e *Engine) answered(p *peer) {
 	p.isAwaited = false
 	p.isOverdue = false
+	p.graceEnd = mono.Never
 	e.awaited = without(e.awaited, p)
 	e.routes.clear()
 	p.requests.numberServed()

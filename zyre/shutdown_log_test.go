@@ -20,7 +20,7 @@ type slowLines struct {
 }
 
 func (w slowLines) Write(line []byte) (int, error) {
-	time.Sleep(w.delay)
+	time.Sleep(w.delay) //nolint:forbidigo // virtual time
 	w.lines <- string(line)
 	return len(line), nil
 }

@@ -246,3 +246,23 @@ func TestASlowMemberThatNeverAnswersIsDismissed(t *testing.T) {
 		})
 	}
 }
+
+// A program of another implementation may be busy for a long time before it answers. Its node answers PINGs meanwhile.
+func TestALateAnswerGetsEverythingThatDelaysNobody(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		pub, member := addTopicHost(lan, "pub", zyre.Config{}), addTopicHost(lan, "late", muteMember)
+		received := member.countReceived()
+		lan.SetLink(pub.host, member.host, zyretest.Link{Delay: 20 * time.Millisecond, Rate: 200_000})
+		pub.publishBulk(t, "a", 100)
+		time.Sleep(15 * time.Second)
+		check.NoError(t, member.Whisper(t.Context(), pub.ID(), []byte("ZTOP1 FILTERS"), []byte("+a\n.\n")))
+		time.Sleep(time.Second)
+		for range 100 {
+			pub.retain(t, "a", strings.Repeat("x", 1000))
+		}
+		check.NoError(t, pub.Flush(t.Context()))
+		if got := received.Load(); got < 10_000_000 || strings.Contains(pub.log.String(), "ignores") {
+			t.Errorf("%d bytes of 10 MB arrived, and the log has %q", got, pub.log.String())
+		}
+	})
+}

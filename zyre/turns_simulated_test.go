@@ -2,6 +2,7 @@ package zyre_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,7 +51,11 @@ func TestAnOutageEndsASessionEarlyOnlyIfALoopHasOtherPeers(t *testing.T) {
 				time.Sleep(2 * time.Second)
 				ctx, cancel := context.WithCancel(t.Context())
 				go c.send(ctx, m)
-				time.Sleep(29*time.Second + 900*time.Millisecond)
+				time.Sleep(time.Second)
+				lan.Partition(m.victim.host) // the sender has been blocked before
+				time.Sleep(8 * time.Second)
+				lan.Heal()
+				time.Sleep(20*time.Second + 900*time.Millisecond)
 				if c.isSenderCut {
 					lan.Partition(m.sender.host)
 				} else {
@@ -61,6 +66,34 @@ func TestAnOutageEndsASessionEarlyOnlyIfALoopHasOtherPeers(t *testing.T) {
 				cancel()
 				lan.Heal()
 				time.Sleep(31 * time.Second)
+			})
+		})
+	}
+}
+
+// Each letter is a whisper: to the victim, to a reachable peer (o), to an unreachable one (x), or by a layer to the
+// reachable one (L). The sender then fills the victim's queue with a few large messages.
+func TestOnlyShortTurnsCountAsALoop(t *testing.T) {
+	long := strings.Repeat("v", 17)
+	for order, isLoop := range map[string]bool{"vov": true, "voxv": true, long + "ov": false, "vo" + long: false, "ovxv": false, "vLv": false} {
+		t.Run(order, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				small := zyre.Config{Limits: zyre.Limits{QueueBytes: 64 << 10}}
+				sender, other := addStation(lan, "sender", small), addStation(lan, "other", small)
+				peers := map[rune]*station{'v': addStation(lan, "victim", small), 'x': addStation(lan, "gone", small), 'o': other, 'L': other}
+				time.Sleep(2 * time.Second)
+				lan.Partition(peers['v'].host, peers['x'].host)
+				for _, to := range order {
+					text := "plain text"
+					if to == 'L' {
+						text = "ZTOP1 UNKNOWN"
+					}
+					check.NoError(t, sender.Whisper(t.Context(), peers[to].ID(), []byte(text)))
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+				defer cancel()
+				whisperLoop(ctx, sender.Node, 1<<20, time.Millisecond, peers['v'])
+				check.Equal(t, "an early exit", len(sender.got(zyre.Exit)) > 0, isLoop)
 			})
 		})
 	}

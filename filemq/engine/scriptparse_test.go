@@ -2,6 +2,7 @@ package engine
 
 import (
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -185,14 +186,34 @@ func parseContent(l *enginetest.Line) (e Entry, held int64) {
 	return e, held
 }
 
+// icanhazOptions has the names and values of the options that each kind of ICANHAZ in a script adds.
+var icanhazOptions = map[string][]string{
+	"ICANHAZ":        nil,
+	"ICANHAZ-PIECES": {optionPieces, "1"},
+	"ICANHAZ-EARLY":  {optionPieces, piecesEarly},
+	"ICANHAZ-DELTA":  {optionPieces, "1", optionDelta, "1"},
+	"ICANHAZ-MODES":  {optionPieces, "1", optionModes, "1"},
+	"ICANHAZ-LIMITS": {optionModes, modesWithGroups, optionLimits, "1"},
+	"ICANHAZ-GROUPS": {optionModes, modesWithGroups},
+	"ICANHAZ-ZSTD":   {optionZstd, "1"},
+}
+
 func parseMessage(l *enginetest.Line) wire.Msg {
 	for _, k := range []wire.Kind{wire.OHAIOK, wire.ICANHAZOK, wire.HUGZ, wire.HUGZOK, wire.KTHXBAI} {
 		if l.Accept(k.String()) {
 			return wire.Msg{Kind: k}
 		}
 	}
+	word := l.Word()
+	if options, ok := icanhazOptions[word]; ok {
+		m := parseICANHAZ(l)
+		for pair := range slices.Chunk(options, 2) {
+			m.Options.Add(pair[0], pair[1])
+		}
+		return m
+	}
 	var m wire.Msg
-	switch l.Word() {
+	switch word {
 	case "OHAI":
 		m = wire.Hello()
 		if l.More() {
@@ -200,32 +221,6 @@ func parseMessage(l *enginetest.Line) wire.Msg {
 		}
 	case "ICANHAZ-NEW":
 		m = wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
-	case "ICANHAZ":
-		m = parseICANHAZ(l)
-	case "ICANHAZ-PIECES":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionPieces, "1")
-	case "ICANHAZ-EARLY":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionPieces, piecesEarly)
-	case "ICANHAZ-DELTA":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionPieces, "1")
-		m.Options.Add(optionDelta, "1")
-	case "ICANHAZ-MODES":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionPieces, "1")
-		m.Options.Add(optionModes, "1")
-	case "ICANHAZ-LIMITS":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionModes, modesWithGroups)
-		m.Options.Add(optionLimits, "1")
-	case "ICANHAZ-GROUPS":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionModes, modesWithGroups)
-	case "ICANHAZ-ZSTD":
-		m = parseICANHAZ(l)
-		m.Options.Add(optionZstd, "1")
 	case "WHOLE":
 		e, _ := parseFile(l)
 		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}

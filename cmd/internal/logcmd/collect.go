@@ -169,13 +169,19 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		defer offers.Close()
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
-	out, pal := console.NewPrinter(cmd.OutOrStdout(), flags.JSON), console.PaletteOf(cmd.OutOrStdout())
+	return runAnnounced(cmd, flags.JSON, col, web, access.token, func() { pruned.Run(ctx, cfg.Logger) })
+}
+
+// runAnnounced prints where col and its page can be reached, calls run, and closes col. web is empty without a page.
+func runAnnounced(cmd *cobra.Command, asJSON bool, col *collector.Collector, web string, token pageToken, run func()) error {
+	out, pal := console.NewPrinter(cmd.OutOrStdout(), asJSON), console.PaletteOf(cmd.OutOrStdout())
 	printCollecting(out, pal, col)
 	if web != "" {
-		printPage(out, pal, web, access.token, console.IsTerminal(cmd.OutOrStdout()))
+		printPage(out, pal, web, token, console.IsTerminal(cmd.OutOrStdout()))
 	}
-	if err = out.Flush(); err == nil {
-		pruned.Run(ctx, cfg.Logger)
+	err := out.Flush()
+	if err == nil {
+		run()
 	}
 	return errors.Join(err, closeCollector(out, pal, col))
 }

@@ -22,7 +22,7 @@ func TestATreeWithholdsSecretsAndTheFilesBelowThem(t *testing.T) {
 		}
 
 		check.NoError(t, os.Link("mesh/roster", "later/roster"))
-		time.Sleep(dirVerdictTime + time.Millisecond)
+		time.Sleep(dirVerdictTime + time.Millisecond) //nolint:forbidigo // virtual time
 		check.Equal(t, "a file in a directory that has become a roster", withholds("later/notes"), true)
 	})
 }

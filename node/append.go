@@ -33,7 +33,6 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	seq = p.nextSeq(b)
 	b.ledger.sent++
 	b.ledger.noteOwn(content)
-	e.noteTurn(&b.ledger, 1)
 	b.queue.msgs++
 	b.queue.bytes += whisperHead + size
 	e.appended.Msgs = 0
@@ -71,7 +70,6 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 	b.lastSeq += uint16(n)
 	p.countSent(now, n, &e.ticks)
 	b.ledger.noteOwnSeries(messages[:n])
-	e.noteTurn(&b.ledger, n)
 	b.queue.add(now, n, size)
 	return b.link, first, n
 }

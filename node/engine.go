@@ -53,7 +53,6 @@ type Engine struct {
 
 	pendingBytes int       // sum of recv.pendingBytes of all peers
 	slowPeers    slowPeers // peers that were recently disconnected for not reading
-	whispers     uint64    // the number of the application's last whisper: see turns.go
 
 	totals             deliveryTotals    // what has happened to sessions since the start
 	duplicates         duplicateDetector // evidence that two nodes share an ID

@@ -42,7 +42,6 @@ type ledger struct {
 	unackedBytes int64         // bytes written since acked last equaled sent
 	futile       futileResumes // resumes since acked last grew
 	hasShouts    bool          // one of the sent messages was a shout: see answers.go
-	turns        turns         // the order of the application's last whispers
 }
 
 // takeLedger moves the ledger of previous to b, with the time of the last progress, which a flush depends

@@ -31,7 +31,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		return err
 	}
 	if !e.admitAnswer(p, c, size) && e.mustWait(now, p, content, size) {
-		if c.DelaysOthers || (isOwn(content) && e.holdsUpTurns(now, p)) {
+		if c.DelaysOthers {
 			e.limitDelay(now, p, size)
 		} else if c.Batch > 0 {
 			p.mailbox.delaysNobody(now) // only publications can have delayed others before
@@ -42,7 +42,6 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
 	p.mailbox.ledger.noteBatch(c.Batch)
 	e.sendContent(now, []*peer{p}, &e.scratchMsg, fx)
-	e.noteTurn(&p.mailbox.ledger, 1)
 	if c.Batch > 0 {
 		p.mailbox.ledger.lastOwn = p.mailbox.ledger.sent
 	}

@@ -6,8 +6,8 @@ import "github.com/zyremesh/go-zyre/internal/nodefx"
 // from their event loops, each loop ends up waiting for room that only the next one can make. So while an application
 // is behind with its events, its answers get room that shouts cannot take. That room only has to hold the answers to
 // the shouts that are already in flight, because this node's own shouts wait as long as it is in use. The driver
-// decides what is an answer: one whisper for each shout that the application has just received. Any other whisper
-// waits as usual, because a forwarder would fill the room for good, and the peer's calls would wait behind it.
+// decides what is an answer: a few whispers for each shout that the application has just received. Any other
+// whisper waits as usual, because a forwarder would fill the room for good, and delay the peer's calls.
 
 // With answers, a queue may reach this many times Limits.QueueMsgs and Limits.QueueBytes.
 const (

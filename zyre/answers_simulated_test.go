@@ -154,7 +154,7 @@ func forwardToSlowShouter(t *testing.T, lan *zyretest.LAN, receive receiveLoop) 
 	wantQueued(t, forwarder, loopLimits.EventBytes/2, loopLimits.EventBytes*3/2)
 }
 
-func TestEachShoutAllowsOneAnswerToAFullQueue(t *testing.T) {
+func TestEachShoutAllowsFourAnswersToAFullQueue(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		node, _ := addLoopNode(lan, zyre.Config{Name: "node", Groups: []string{"G"}, Logger: silentLogger}, nil)
 		peer, _ := addLoopNode(lan, zyre.Config{Name: "peer", Groups: []string{"G"}, Logger: silentLogger}, nil)
@@ -186,8 +186,10 @@ func TestEachShoutAllowsOneAnswerToAFullQueue(t *testing.T) {
 		receiveShout()
 		check.Equal(t, "a message of a layer", whisper([]byte("LAYER"), block), false)
 		check.Equal(t, "an answer that is too large", whisper(make([]byte, 4*loopLimits.QueueBytes)), false)
-		check.Equal(t, "an answer", whisper(block), true)
-		check.Equal(t, "a second answer", whisper(block), false)
+		for range 4 {
+			check.Equal(t, "an answer", whisper(block), true)
+		}
+		check.Equal(t, "a fifth answer", whisper(block), false)
 	})
 }
 

@@ -7,11 +7,15 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// answersPerShout is how many whispers count as answers to one shout. It is more than one because a whisper of
+// another goroutine, such as a heartbeat, may come first, and cannot be told from the answer.
+const answersPerShout = 4
+
 // unanswered counts the shouts among the events that a receiver has taken last: one event, a batch, or a chunk of
 // Borrow. The next events replace them, so shouts that the application has ignored do not add up.
 type unanswered []shoutCount
 
-// shoutCount is a number of consecutive shouts of one peer. A peer can have several entries.
+// shoutCount is how many answers are left for consecutive shouts of one peer. A peer can have several entries.
 type shoutCount struct {
 	peer zre.ID
 	n    int
@@ -28,9 +32,9 @@ func (u *unanswered) setEvents(events []Event) {
 			continue
 		}
 		if last := len(*u) - 1; last >= 0 && (*u)[last].peer == ev.Peer {
-			(*u)[last].n++
+			(*u)[last].n += answersPerShout
 		} else {
-			*u = append(*u, shoutCount{ev.Peer, 1})
+			*u = append(*u, shoutCount{ev.Peer, answersPerShout})
 		}
 	}
 }
@@ -51,16 +55,16 @@ func (u *unanswered) setChunk(c *chunk) {
 			shouts++
 		}
 	}
-	*u = append(*u, shoutCount{c.run.peer, shouts})
+	*u = append(*u, shoutCount{c.run.peer, shouts * answersPerShout})
 }
 
-// index returns the position of an entry that has a shout of peer left, or -1.
+// index returns the position of an entry that has an answer to peer left, or -1.
 func (u *unanswered) index(peer zre.ID) int {
 	return slices.IndexFunc(*u, func(s shoutCount) bool { return s.n > 0 && s.peer == peer })
 }
 
-// HasUnanswered reports whether the events that were received last include more shouts of peer than NoteAnswer has
-// recorded answers since.
+// HasUnanswered reports whether the events that were received last include shouts of peer that allow more answers
+// than NoteAnswer has recorded since.
 func (q *Queue) HasUnanswered(peer zre.ID) bool {
 	q.take.Lock()
 	defer q.take.Unlock()

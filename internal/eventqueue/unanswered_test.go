@@ -33,14 +33,14 @@ func TestOnlyTheShoutsThatWereReceivedLastAreUnanswered(t *testing.T) {
 	check.Equal(t, "still queued", answerAll(q), [2]int{})
 	receive(10)
 	check.Equal(t, "an empty queue returns", q.fill(make([]Event, 1)), 0)
-	check.Equal(t, "a batch", answerAll(q), [2]int{3, 1})
+	check.Equal(t, "a batch", answerAll(q), [2]int{12, 4})
 
 	q.Put([]Event{fromAnn, fromAnn, fromBob, fromAnn, whisper})
 	receive(2)
 	receive(1)
-	check.Equal(t, "after ignored shouts", answerAll(q), [2]int{0, 1})
+	check.Equal(t, "after ignored shouts", answerAll(q), [2]int{0, 4})
 	borrow()
-	check.Equal(t, "the rest of a chunk", answerAll(q), [2]int{1, 0})
+	check.Equal(t, "the rest of a chunk", answerAll(q), [2]int{4, 0})
 	receive(1)
 
 	run := NewRun()
@@ -52,5 +52,5 @@ func TestOnlyTheShoutsThatWereReceivedLastAreUnanswered(t *testing.T) {
 	q.PutRun(run)
 	receive(1)
 	borrow()
-	check.Equal(t, "the rest of a run", answerAll(q), [2]int{0, 2})
+	check.Equal(t, "the rest of a run", answerAll(q), [2]int{0, 8})
 }

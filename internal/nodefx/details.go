@@ -10,7 +10,7 @@ type Details struct {
 	// Zone is the interface index that the application sees in place of the zone of node.Up.Remote, unless it is 0.
 	Zone int
 	// IsAnswer means that the application sends a node.WhisperTo while its event queue is full, and that it has
-	// just received a shout of that peer which no other whisper has answered.
+	// just received a shout of that peer which still allows an answer.
 	IsAnswer bool
 }
 

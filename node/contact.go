@@ -30,6 +30,19 @@ func (l *liveness) noteHandshake(now mono.Time) {
 	}
 }
 
+// plausibleSender returns the peer that a connection without a HELLO probably comes from, or nil. Without a key,
+// its ID is only a claim, and another host must not keep a dead peer alive with it.
+func (e *Engine) plausibleSender(l *inbound) *peer {
+	p := e.peers.get(l.id)
+	if p == nil || p.key != l.key {
+		return nil
+	}
+	if e.cfg.secure() || l.path == Relayed || p.claimsAddr(l.remote.WithZone(""), e.statics) {
+		return p
+	}
+	return nil
+}
+
 // noteUnusedConnection is called when a connection ends before it has carried anything of p's.
 func (p *peer) noteUnusedConnection(now, handshakeAt mono.Time, ticks *tickSchedule) {
 	if now.Sub(handshakeAt) < p.scaledTimeout(turnDownWindow, 2) {

@@ -198,6 +198,7 @@ func TestSessionSurvivesAProhibitedRedial(t *testing.T) {
 	s.checkNothingLost()
 }
 
+// A paused process looks like an outage, so its session ends this early only because another member is waiting.
 func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 	const (
 		slowPeer  = 10 * time.Second
@@ -206,11 +207,13 @@ func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 	s := newSession(t, never)
 	s.receiver.request("join", fields{"group": "all"})
 	s.sender.awaitEvent(fields{"type": "JOIN", "group": "all"})
+	s.a.start("sub", "unused", "--group", "all", "--name", "bystander") // it discards shouts
+	s.sender.awaitEvent(fields{"type": "JOIN", "group": "all", "name": "bystander"})
 	began := time.Now()
 	s.receiver.Signal(syscall.SIGSTOP)
 	shout := fields{"group": "all", "text": strings.Repeat("x", largeSize)}
 	for range maxShouts {
-		if s.sender.request("shout", shout).Has(fields{"members": 0}) {
+		if s.sender.request("shout", shout).Has(fields{"members": 1}) {
 			break
 		}
 	}

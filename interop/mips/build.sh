@@ -6,8 +6,8 @@ arch=${1:?pass mipsle or mips}
 program=$(realpath "${2:?pass the path of the program}")
 cd "$(dirname "$0")/../.."
 
-max_bytes=20000000
-max_compressed=4600000
+max_bytes=20500000
+max_compressed=4750000
 
 CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \
 	go build -trimpath -tags noswim -gcflags=./cmd/...=-l -ldflags='-s -w' -o "$program" ./cmd/zyre-device

@@ -25,7 +25,7 @@ linters:
             - github.com/zyremesh/go-zyre/zre$
             - github.com/zyremesh/go-zyre/curve$
         drivers:
-          files: ["${base-path}/{filemq,gossip/relay,zyre}/*.go", "!$test"]
+          files: ["${base-path}/{filemq,zyre/internal/relay,zyre}/*.go", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -34,8 +34,8 @@ linters:
             - github.com/zyremesh/go-zyre/curve$
             - github.com/zyremesh/go-zyre/node$
             - github.com/zyremesh/go-zyre/gossip$
-            - github.com/zyremesh/go-zyre/gossip/relay$
-            - github.com/zyremesh/go-zyre/filemq/wire$
+            - github.com/zyremesh/go-zyre/zyre/internal/relay$
+            - github.com/zyremesh/go-zyre/filemq/internal/wire$
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
@@ -60,7 +60,7 @@ linters:
             - github.com/zyremesh/go-zyre/zyre$
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
-            - github.com/zyremesh/go-zyre/bridge/engine$
+            - github.com/zyremesh/go-zyre/internal/bridge/mark$
             - github.com/zyremesh/go-zyre/internal/talk/attachments$
             - github.com/zyremesh/go-zyre/internal/talk/history$
             - github.com/zyremesh/go-zyre/internal/talk/model$
@@ -83,9 +83,9 @@ linters:
             - github.com/zyremesh/go-zyre/internal/discovery/peerwait$
             - github.com/zyremesh/go-zyre/internal/text/usertext$
         # The parts of the library import only what is below them: the core without package zyre, and
-        # pure engines. talk is built on the layers, and tests may use anything.
+        # pure engines. talk and zrelog are built on the layers, and tests may use anything.
         parts:
-          files: ["${base-path}/internal/**", "!${base-path}/internal/{talk,testing,suite}/**", "!$test"]
+          files: ["${base-path}/internal/**", "!${base-path}/internal/{talk,zrelog,testing,suite}/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/zyremesh/go-zyre/internal/
@@ -94,7 +94,6 @@ linters:
             - github.com/zyremesh/go-zyre/node$
             - github.com/zyremesh/go-zyre/link$
             - github.com/zyremesh/go-zyre/filemq/engine$
-            - github.com/zyremesh/go-zyre/service/engine$
           deny: [{pkg: github.com/zyremesh/go-zyre, desc: "pass plain values, or move the code to its user"}]
         # Flag parsing stays out of the files with an application's logic.
         flags:

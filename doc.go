@@ -7,7 +7,7 @@
 //     Every program starts here, and many need nothing else.
 //   - [github.com/zyremesh/go-zyre/curve] generates and stores keys, for a mesh without a roster.
 //
-// Package zyre is built on curve, node, zre, beacon, link, gossip and gossip/relay.
+// Package zyre is built on curve, node, zre, beacon, link, gossip and zyre/internal/relay.
 //
 // # Layers
 //
@@ -33,7 +33,7 @@
 //
 // # Engines and test support
 //
-// Applications do not need the remaining packages: all that are named engine, wire or storetest, content/pieces,
-// content/swarm, zrelog/skew, zrelog/story, and tester with its subpackages. The first sentence of each
+// Applications do not need the remaining packages: all that are named engine, wire or storetest, content/internal/pieces,
+// content/internal/swarm, cmd/internal/logcmd/skew, internal/zrelog/story, and tester with its subpackages. The first sentence of each
 // one's documentation names the package that it supports.
 package gozyre

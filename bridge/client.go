@@ -12,8 +12,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -48,7 +48,7 @@ func (b *Bridge) firstClient(ctx context.Context) (*nats.Conn, error) {
 // newClient connects a new NATS client to the server.
 func (b *Bridge) newClient() (*nats.Conn, error) {
 	defaults := []nats.Option{
-		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
+		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + mark.Encode(b.cfg.Site)),
 		nats.Timeout(connectTimeout), dialer{b.ctx, b.node.Network(), connectTimeout}.install,
 		nats.MaxReconnects(-1), nats.ReconnectWait(redialDelay), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
 		nats.PingInterval(keepAliveInterval), nats.MaxPingsOutstanding(math.MaxInt),

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"

@@ -54,8 +54,8 @@
 // # Large files
 //
 // A file of 4 MiB or more is split into blocks, called pieces. As in BitTorrent, a receiver
-// downloads the pieces from all peers that already have some (see packages content/pieces and
-// content/swarm). The download continues even if the publisher leaves.
+// downloads the pieces from all peers that already have some (see packages content/internal/pieces and
+// content/internal/swarm). The download continues even if the publisher leaves.
 //
 // The transfer starts while the publisher is still computing the file's SHA-256. The receiver gives the
 // file its final name only after verifying that digest.
@@ -100,6 +100,6 @@
 //
 // A Content runs one goroutine that tracks peers, and one for each file being downloaded in pieces.
 // It temporarily runs two more while a server starts, and one more while a client closes. It also
-// uses packages filemq, filemq/dirstore and content/pieces, which run their own goroutines, with
+// uses packages filemq, filemq/dirstore and content/internal/pieces, which run their own goroutines, with
 // one filemq.Client per publishing peer. Close stops all of them.
 package content

@@ -3,7 +3,7 @@ package content
 import (
 	"crypto/rand"
 
-	"github.com/zyremesh/go-zyre/content/pieces"
+	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )

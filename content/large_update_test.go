@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/content/pieces"
+	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"

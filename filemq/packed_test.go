@@ -9,8 +9,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
-	"github.com/zyremesh/go-zyre/filemq/wire"
 )
 
 // subscribedServer returns a server whose client waits for files.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -4,7 +4,7 @@
 // zgossip. Unlike CZMQ, it restores tuples that a hub has lost, and expires those of dead nodes.
 //
 // The package contains the codec, and implements the protocol as a state machine without sockets,
-// clock or goroutines. Package gossip/relay drives it over TCP. The rules for a driver are those of
+// clock or goroutines. Package zyre/internal/relay drives it over TCP. The rules for a driver are those of
 // package node: make one call at a time, never pass an earlier time than in the previous call,
 // perform effects in the order of their fields, queue all Sends of a link in order, and never use a
 // link number twice. The engine assigns odd numbers, and the driver even ones.

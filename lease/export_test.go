@@ -3,7 +3,7 @@ package lease
 import (
 	"log/slog"
 
-	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
 )
 

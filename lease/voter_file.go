@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
 )
 
 // maxFileSize limits how much of a voter's file is read. A valid line has at most 65 bytes.

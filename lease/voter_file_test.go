@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
 )
 
 func TestALargeOtherFileIsNotRead(t *testing.T) {

@@ -3,7 +3,7 @@ package service
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 )
 
 func TestAnOutboxIsHeldUntilItsBatchIsFull(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/reentry"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/internal/served"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/served"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/order"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

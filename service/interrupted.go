@@ -6,8 +6,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
-	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/reentry"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

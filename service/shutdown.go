@@ -9,9 +9,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 )
 
 // Limits.KeyBytes counts only responses, so a stored one must not keep its request in memory.

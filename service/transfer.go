@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
 )

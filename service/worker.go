@@ -2,7 +2,7 @@ package service
 
 import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 )
 
 // maxIdle is how many goroutines of a Mesh wait for the next handler to run.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 var limits = flag.Bool("limits", false, "also reach the limits that take minutes and gigabytes")

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/reentry"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // Change describes an update or deletion of a key.

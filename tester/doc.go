@@ -31,7 +31,7 @@
 //
 // # Invariants
 //
-// During the faults, every engine step must follow the rules in tester/mutants/README.md. After the
+// During the faults, every engine step must follow the rules in tester/internal/mutants/README.md. After the
 // faults:
 //
 //   - All nodes of a cluster connect within three beacon intervals (five if third-party

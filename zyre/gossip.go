@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/gossip/relay"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/transport/dialtrace"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
@@ -18,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre/internal/relay"
 )
 
 // GossipStats contains the gossip counters of a node or hub. A tuple is an entry in the

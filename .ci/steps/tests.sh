@@ -4,7 +4,7 @@
 # without_race matches the packages that never run under the race detector. Engines, source checks and the simulator have
 # no goroutines, except for one test that compares two runs. The tests in docs, stopping and stored run programs that are built
 # without the detector. Soak tests are several times slower with it, so step race_apps runs only two of them.
-without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/swarm|docs|internal/suite/(tidy|stopping|stored)|tester|tester/mutants|internal/suite/soak)$'
+without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/internal/swarm|docs|internal/suite/(tidy|stopping|stored)|tester|tester/internal/mutants|internal/suite/soak)$'
 
 # outside_module matches the directories with Go files that are not packages of a plain build of this module.
 outside_module='/testdata/|^./interop$|^./interop/grpc|/natsbench|^./internal/ci/'
@@ -145,5 +145,5 @@ step_sim() {
 
 # mutants: the simulator must detect every broken engine. Runs only on request; step long tries a few of them.
 step_mutants() {
-	run_tests -timeout 60m -run 'TestMutants$|TestScripted$|TestLayers$' ./tester/mutants -all
+	run_tests -timeout 60m -run 'TestMutants$|TestScripted$|TestLayers$' ./tester/internal/mutants -all
 }

@@ -71,8 +71,8 @@ jobs:
       - run: go vet ./...
       - run: go run ./cmd/zyre demo
       - run: >-
-          go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
-          ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
+          go test ./zre ./node ./gossip ./zyre/internal/relay ./filemq ./filemq/{engine,memstore,internal/wire}
+          ./internal/{service,shared}/engine ./{shared,letters,lease}/internal/...
       - run: go test ./beacon ./link ./zyre ./internal/transport/{stream,tunnel}
       - run: go test -run Glob ./cmd/internal/menu
       - run: go test -tags long -run Rotat ./cmd/internal/logcmd

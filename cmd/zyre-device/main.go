@@ -5,7 +5,7 @@ package main
 import (
 	"os"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/device"
+	"github.com/zyremesh/go-zyre/cmd/internal/device"
 )
 
 func main() { os.Exit(device.Main()) }

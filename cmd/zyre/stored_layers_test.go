@@ -19,7 +19,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
 func TestStoredKeysOpen(t *testing.T) {
@@ -151,9 +150,11 @@ func TestStoredVotersOpen(t *testing.T) {
 			voter := s.start(nil, "lease", "vote", "backup", "--file", s.path(name+".lease"))
 			s.wantSameNode(voter.Stdout.String(), "voter-"+name, "peer")
 			answer := s.run("", s.inMesh("call", "lease/backup.show", "", "--wait", "1m")...)
-			state, err := engine.ParseState(fmt.Sprint(s.objects(answer, "ANSWER")[0]["text"]))
+			var highest, promised float64
+			var promisedTo string
+			_, err := fmt.Sscan(fmt.Sprint(s.objects(answer, "ANSWER")[0]["text"]), &highest, &promised, &promisedTo)
 			s.check(err)
-			if float64(state.Epoch) == epoch && state.Holder.String() == holder {
+			if promised == epoch && promisedTo == holder {
 				promises++
 			}
 			voter.Interrupt()

@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/filemq/wire"
+import "github.com/zyremesh/go-zyre/filemq/internal/wire"
 
 // FILEMQ has no acknowledgments, and a slow network may buffer a file long after accepting it. A
 // server therefore sends HUGZ after its last file, and the reply confirms that the client has read

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 )
 
 // Effects lists the actions that the driver must perform after a call. The caller owns and reuses

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 )
 
 // The option of RFC 35, and the options and headers of this library.

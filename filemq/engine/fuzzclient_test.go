@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 )
 
 // Input is an external event for Step, and is one of the types below. Some apply only to a server,

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )

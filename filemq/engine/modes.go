@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/framing"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 )
 
 const guestKey, honestKey = 1, 2

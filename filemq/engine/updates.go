@@ -3,7 +3,7 @@ package engine
 import (
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

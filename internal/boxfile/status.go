@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -52,13 +52,13 @@ func shownText(frame []byte) string {
 // textsOf returns the frames of a message that are meant for people. If a bridge has forwarded the
 // message, each gets a prefix with the author that the bridge claims.
 func textsOf(ev *zyre.Event) [][]byte {
-	shout, isMarked := engine.ParseMark(ev.Group, ev.Frames)
+	origin, frames, isMarked := mark.Cut(ev.Frames)
 	if !isMarked || ev.Kind != zyre.Shout {
 		return ev.Frames
 	}
 	var texts [][]byte
-	for _, frame := range shout.Frames {
-		texts = append(texts, fmt.Appendf(nil, "[%.255s@%.255s] %s", shout.Name, shout.Site, frame))
+	for _, frame := range frames {
+		texts = append(texts, fmt.Appendf(nil, "[%.255s@%.255s] %s", origin.Name, origin.Site, frame))
 	}
 	return texts
 }

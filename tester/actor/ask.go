@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/impostor"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

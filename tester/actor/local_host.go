@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/impostor"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/zre"
 )

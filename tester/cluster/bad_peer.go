@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
-	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/impostor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
-	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
-	"github.com/zyremesh/go-zyre/tester/ledger"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zre"
 )

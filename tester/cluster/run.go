@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
-	"github.com/zyremesh/go-zyre/tester/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"

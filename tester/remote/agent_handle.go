@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
-	"github.com/zyremesh/go-zyre/tester/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
-	"github.com/zyremesh/go-zyre/tester/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/report"
 	"github.com/zyremesh/go-zyre/tester/tally"

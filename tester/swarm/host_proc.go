@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
-	"github.com/zyremesh/go-zyre/tester/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 )
 
 const (

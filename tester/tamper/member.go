@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/tester/proxy"
+	"github.com/zyremesh/go-zyre/tester/internal/proxy"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
-	"github.com/zyremesh/go-zyre/tester/proxy"
+	"github.com/zyremesh/go-zyre/tester/internal/proxy"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )

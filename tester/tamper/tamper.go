@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/tester/proxy"
+	"github.com/zyremesh/go-zyre/tester/internal/proxy"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )

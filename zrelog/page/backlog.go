@@ -3,10 +3,10 @@ package page
 import (
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // happening is one event on the page, which may combine many log lines.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/zrelog/story"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 )
 
 // load reads a period from the store. If until is zero or in the future, the period follows the present.

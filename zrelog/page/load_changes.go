@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // These limit how many records of each kind a period loads.

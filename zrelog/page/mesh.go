@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // The values of member.State and disagreement.State. The page itself uses member.Is, which

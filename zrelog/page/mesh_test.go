@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // three is a mesh of three reporters. One has left, one is silent for another, and the

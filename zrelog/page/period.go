@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // period holds the story between two times.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // maxAddresses limits how many nodes' addresses are looked up.

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/similar"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/similar"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 const (

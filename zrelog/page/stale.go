@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/zrelog/story"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 )
 
 // staleAfter is how long a write to the store may be pending before the page is marked as stale.

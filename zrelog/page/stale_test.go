@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // meet makes two nodes report each other.

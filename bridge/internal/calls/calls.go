@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 )
 
 // maxStops limits the STOPs that are queued while disconnected.

@@ -6,7 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -107,8 +108,8 @@ type Engine struct {
 func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
 		cfg:      cfg,
-		prefix:   "zyre." + engine.Encode(cfg.Cluster) + ".",
-		site:     engine.Encode(cfg.Site),
+		prefix:   "zyre." + mark.Encode(cfg.Cluster) + ".",
+		site:     mark.Encode(cfg.Site),
 		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
 		nextTick: now,
 		closing:  mono.Never,

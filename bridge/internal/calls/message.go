@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 )
 
 // Headers of NATS messages.
@@ -108,12 +108,12 @@ func (e *Engine) subject(words ...string) string { return e.prefix + strings.Joi
 
 // controlSubjectOf returns the subject for control messages about the calls of a service.
 func (e *Engine) controlSubjectOf(service string) string {
-	return e.subject("ctl", engine.Encode(service))
+	return e.subject("ctl", mark.Encode(service))
 }
 
 // decodeName reads an encoded name. Its error identifies the invalid name.
 func decodeName(what, word string) (string, error) {
-	name, ok := engine.Decode(word)
+	name, ok := mark.Decode(word)
 	if !ok {
 		return "", fmt.Errorf("%s %.80q: expected letters, digits, - and _, with all other bytes escaped as uppercase %%XX", what, word)
 	}

@@ -3,7 +3,7 @@ package calls
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

@@ -8,14 +8,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // The first lines of handovers.
 const (
-	handledHead = engine.Magic + " HANDLED"
-	yieldHead   = engine.Magic + " YIELD"
+	handledHead = mark.Magic + " HANDLED"
+	yieldHead   = mark.Magic + " YIELD"
 )
 
 // maxAgo limits the durations in a message, so that adding them cannot overflow.
@@ -26,7 +27,7 @@ func milliseconds(n int64) time.Duration {
 }
 
 func shoutMessage(subject string, s *engine.Shout) Message {
-	values := []string{"SHOUT " + s.ID(), s.Peer.String(), engine.Encode(s.Name)}
+	values := []string{"SHOUT " + s.ID(), s.Peer.String(), mark.Encode(s.Name)}
 	m := Message{Subject: subject, Header: map[string][]string{headHeader: values[:1], peerHeader: values[1:2], nameHeader: values[2:]}}
 	if len(s.Frames) == 1 {
 		m.Data = s.Frames[0]
@@ -78,7 +79,7 @@ func parseShout(site, group string, m *Message) (s engine.Shout, err error) {
 	}
 	head := m.get(headHeader)
 	if head == "" {
-		s.Name, _ = engine.Decode(m.get(nameHeader)) // A NATS program need not give a name.
+		s.Name, _ = mark.Decode(m.get(nameHeader)) // A NATS program need not give a name.
 		return s, nil
 	}
 	id, ok := strings.CutPrefix(head, "SHOUT ")
@@ -225,7 +226,7 @@ func spanLine(s *engine.Span) string {
 	if s.Age >= 0 {
 		age = s.Age.Milliseconds()
 	}
-	return fmt.Sprintln(engine.Encode(s.Site), engine.Encode(s.Group), s.Run, s.First, s.Last, age, s.Idle.Milliseconds())
+	return fmt.Sprintln(mark.Encode(s.Site), mark.Encode(s.Group), s.Run, s.First, s.Last, age, s.Idle.Milliseconds())
 }
 
 func parseSpans(data []byte) (spans []engine.Span, err error) {

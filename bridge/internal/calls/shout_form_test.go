@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 )
 
 // Requests and reports about many runs fit into a small max_payload.

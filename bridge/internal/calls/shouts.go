@@ -4,7 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
@@ -14,11 +15,11 @@ const (
 	// BusyGroup contains the bridges that understand BusyMessage, including disconnected ones.
 	BusyGroup = naming.BusyBridges
 	// BusyMessage announces that a bridge has shouts in flight to the server.
-	BusyMessage = engine.Magic + " BUSY\n\n"
+	BusyMessage = mark.Magic + " BUSY\n\n"
 )
 
 // BridgeGroup returns the group of the bridges of a site that have a link.
-func BridgeGroup(site string) string { return naming.BridgeGroup + engine.Encode(site) }
+func BridgeGroup(site string) string { return naming.BridgeGroup + mark.Encode(site) }
 
 // Acting reports whether this bridge handles the shouts of its site.
 func (e *Engine) Acting() bool { return e.shouts.Acting() }
@@ -49,7 +50,7 @@ func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
 // Member records that a peer has joined or left a group, in order with its shouts.
 func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
-	site, valid := engine.Decode(word)
+	site, valid := mark.Decode(word)
 	if isBridge && valid {
 		e.shouts.Member(now, peer, site, joined)
 		e.takeShoutEffects() // keeps the notices in order
@@ -159,11 +160,11 @@ func (e *Engine) takeShoutEffects() {
 	}
 	for i := range fx.Publish {
 		s := &fx.Publish[i]
-		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.prefix+"shout."+e.site+"."+engine.Encode(s.Group), s))
+		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.prefix+"shout."+e.site+"."+mark.Encode(s.Group), s))
 	}
 	for i := range fx.Again {
 		a := &fx.Again[i]
-		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.subject("again", engine.Encode(a.To), e.site, engine.Encode(a.Group)), &a.Shout))
+		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.subject("again", mark.Encode(a.To), e.site, mark.Encode(a.Group)), &a.Shout))
 	}
 	if fx.Report != nil {
 		e.fx.Publish = append(e.fx.Publish, e.reportMessages(fx.Report)...)
@@ -200,7 +201,7 @@ func (e *Engine) takeShoutEffects() {
 func (e *Engine) subscribeShouts() {
 	subjects := []string{e.subject("ask", "*")}
 	for _, group := range unique(e.cfg.Groups) {
-		word := engine.Encode(group)
+		word := mark.Encode(group)
 		subjects = append(subjects, e.subject("shout", "*", word), e.subject("again", e.site, "*", word))
 	}
 	for _, subject := range subjects {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )

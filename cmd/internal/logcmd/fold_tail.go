@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 const (

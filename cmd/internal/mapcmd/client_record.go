@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service/wire"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // maxMillis is the latest time that members accept. JSON cannot represent every later one.

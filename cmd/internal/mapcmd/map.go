@@ -14,10 +14,10 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared"
-	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 // maxTTL is the longest TTL that members accept.

@@ -11,15 +11,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/gossip/relay"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
-	"github.com/zyremesh/go-zyre/tester/proxy"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
@@ -69,14 +66,11 @@ func openMetrics(t *testing.T, _ func()) instance {
 	}}
 }
 
-// nopHandler is a handler of beacons, gossip and connections that ignores everything.
+// nopHandler is a handler of beacons and connections that ignores everything.
 type nopHandler struct{}
 
 func (nopHandler) Heard(beacon.Packet)                   {}
 func (nopHandler) Changed([]beacon.Path, []netip.Prefix) {}
-func (nopHandler) Found(gossip.Find)                     {}
-func (nopHandler) Connected(netip.Addr)                  {}
-func (nopHandler) Note(gossip.Note)                      {}
 func (nopHandler) Receive(*link.Conn, *link.Batch)       {}
 func (nopHandler) Wrote(*link.Conn, int, int)            {}
 func (nopHandler) Closed(*link.Conn, error)              {}
@@ -84,12 +78,6 @@ func (nopHandler) Closed(*link.Conn, error)              {}
 func openBeacon(t *testing.T, _ func()) instance {
 	b := check.Must(beacon.Open(beacon.Config{Interface: "lo", Port: hosttest.FreePort(t)}, nopHandler{}))
 	return instance{value: b, args: map[string]func() []any{"Send": fixed([]byte("hello"))}}
-}
-
-func openRelay(t *testing.T, _ func()) instance {
-	r := check.Must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: nopHandler{}}))
-	r.Run()
-	return instance{value: r}
 }
 
 // dial returns a listener, and a connection to it.
@@ -116,10 +104,6 @@ func openListener(t *testing.T, _ func()) instance {
 func openConn(t *testing.T, _ func()) instance {
 	_, c := dial(t)
 	return instance{value: c, args: map[string]func() []any{"Queue": fixed([]byte("hello"))}}
-}
-
-func openProxy(*testing.T, func()) instance {
-	return instance{value: check.Must(proxy.Listen(nil))}
 }
 
 func (nopHandler) Record(*history.Record) {}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
@@ -86,8 +85,4 @@ func openDirStore(t *testing.T, _ func()) instance {
 		"Open":        fixed("none.txt"),
 		"OpenReading": fixed("none.txt"),
 	}}
-}
-
-func openPieces(t *testing.T, _ func()) instance {
-	return instance{value: check.Must(pieces.Listen(t.Context(), pieces.Config{Listen: "127.0.0.1:0"}))}
 }

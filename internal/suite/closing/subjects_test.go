@@ -30,16 +30,13 @@ var subjects = []subject{
 	{name: "filemq.Server", open: openServer},
 	{name: "filemq.Client", open: openClient},
 	{name: "dirstore.Store", open: openDirStore, outlast: []string{"Conflict", "Moved"}},
-	{name: "pieces.Host", open: openPieces, only: []string{"Identify", "Port", "Stats", "Withdraw"}},
 	{name: "zrelog.Reporter", open: openReporter, isLayer: true},
 	{name: "collector.Collector", open: openCollector, isLayer: true},
 	{name: "sqlite.Store", open: openLogStore},
 	{name: "page.Page", open: openPage},
 	{name: "beacon.Beacon", open: openBeacon},
-	{name: "relay.Relay", open: openRelay, only: []string{"Addrs", "Hubs", "Stats", "Stop", "Tuples"}},
 	{name: "link.Listener", open: openListener},
 	{name: "link.Conn", open: openConn, only: []string{"Flush", "Local", "Moved", "Queue", "Queued", "Remote", "RoundTrip", "Unconfirmed"}},
-	{name: "proxy.Proxy", open: openProxy},
 	{name: "actor.House", open: openHouse},
 }
 

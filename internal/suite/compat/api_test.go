@@ -17,14 +17,14 @@ package node
 type Peer struct{}
 func Decode() {}
 func Window() {}
---- shared/engine
+--- internal/shared/engine
 package engine
 type Limits struct{ Bytes, Spare int }
 type Stats struct{ Sent, Spare int }
 func Start() {}
 --- zyre
 package zyre
-import "` + module + `/shared/engine"
+import "` + module + `/internal/shared/engine"
 const Port = 5670
 type Limits = engine.Limits
 type Key struct{ Bytes [32]byte }
@@ -65,7 +65,7 @@ func publicIn(t *testing.T, sources string) (public []*types.Package) {
 func TestOnlyShownNamesArePromised(t *testing.T) {
 	promised := manualOf(map[string]string{"docs/guide/start.md": libraryPage}).shownAPI(publicIn(t, oldLibrary))
 	for _, c := range []struct{ what, old, new, lost string }{
-		{"a package becomes internal", "shared/engine", "shared/internal/engine", ""},
+		{"a package becomes internal", "internal/shared/engine", "shared/internal/engine", ""},
 		{"an alias becomes a type", "type Limits = engine.Limits", "type Limits struct{ Bytes int }", ""},
 		{"a parameter is renamed", "name string, more", "title string, more", ""},
 		{"a field is added", "Name string }", "Name, Title string }", ""},

@@ -11,7 +11,7 @@ import (
 type scene struct {
 	name    string
 	arrange func(p *pair)
-	// pinned are seeds that detect a mutant in tester/mutants/fades_test.go. Even a quick run plays them.
+	// pinned are seeds that detect a mutant in tester/internal/mutants/fades_test.go. Even a quick run plays them.
 	pinned []uint64
 }
 

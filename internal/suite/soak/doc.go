@@ -82,7 +82,7 @@
 // This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
 // leave:
 //
-//	go test ./content/swarm -run TestMisbehavingReceivers -v
+//	go test ./content/internal/swarm -run TestMisbehavingReceivers -v
 //
 // Package internal/suite/closing tests Close, and package cmd/internal/suite/releases tests a roster
 // and a job farm on several hosts.

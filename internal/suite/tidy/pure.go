@@ -14,11 +14,12 @@ import (
 // Each has a list of exempt files.
 var pure = map[string][]string{
 	"bridge/internal/calls":        nil,
-	"content/swarm":                nil,
+	"content/internal/swarm":       nil,
 	"curve":                        {"system.go"}, // makes and loads keys in one line
 	"gossip":                       nil,
-	"service/internal/enginehooks": nil,
-	"service/internal/served":      nil,
+	"internal/service/enginehooks": nil,
+	"internal/service/served":      nil,
+	"internal/bridge/mark":         nil,
 	"internal/backlog":             {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":       {"read.go"},
 	"internal/fairshare":           {"charged.go"}, // counts for tests, which has no visible effect

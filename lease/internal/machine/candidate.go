@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

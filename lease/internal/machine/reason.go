@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
-	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

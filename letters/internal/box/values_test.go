@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

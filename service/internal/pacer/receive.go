@@ -7,8 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -4,7 +4,7 @@ import (
 	"container/list"
 	"math"
 
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // backlog holds the entries that one member has not acknowledged: the newest of each slot, in the order

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // holdsBatch reports whether the queued entries wait for the end of the batch. They never wait if

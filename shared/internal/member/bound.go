@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // Digests leave out bound entries, and their tombstones. So that not every sync repeats them, STATE has a version

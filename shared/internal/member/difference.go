@@ -9,8 +9,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/wire"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // With rules, two members can differ permanently, because one has entries that the other may not accept

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

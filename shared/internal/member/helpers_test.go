@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
-	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 const takesPuts = "quiet | joins ANN | asks ANN put | done sync ANN"

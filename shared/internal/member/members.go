@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

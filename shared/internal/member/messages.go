@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service/wire"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

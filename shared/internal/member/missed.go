@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // missedTime is how long after the last missed shout Close still repeats the missed entries. By then,

@@ -6,9 +6,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
-	"github.com/zyremesh/go-zyre/service/wire"
-	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

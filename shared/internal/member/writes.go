@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/wire"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
 // A member whose queue is full misses entries until its next sync. Brief backpressure on a fast writer

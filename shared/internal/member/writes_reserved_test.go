@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
-	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 // Members do not remember reservations, so they must check a stamp like any other input.

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
-var farmPackages = flag.String("farm", "./zre ./internal/mono ./internal/text/usertext ./internal/disk/textfile ./service/wire ./filemq/wire",
+var farmPackages = flag.String("farm", "./zre ./internal/mono ./internal/text/usertext ./internal/disk/textfile ./internal/service/wire ./filemq/internal/wire",
 	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/text/usertext")
 
 // brokenTest is a file that the test adds to the package brokenPackage.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

@@ -6,9 +6,9 @@ import (
 	"maps"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

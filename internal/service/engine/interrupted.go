@@ -1,0 +1,44 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/service/wire"
+)
+
+// A handler that is interrupted because its service closes has no result, as if its node had crashed. An
+// idempotent call then moves to another instance.
+
+// closingWord follows the code of a FAIL for an interrupted handler, and the ID in the BUSY of a node that shuts down.
+const closingWord = "closing"
+
+// serviceEnded reports that the engine has canceled a handler.
+var serviceEnded = &Failure{CodeFailed, naming.ErrServiceEnded.Error()}
+
+// wasInterrupted reports whether f, which m contains, was caused by the closing of the attempt's instance.
+func (c *Call) wasInterrupted(f *Failure, m *wire.Message) bool {
+	// Releases up to 0.7.0 send no closingWord. Their text alone proves nothing, because a handler may pass on
+	// the failure of a nested call.
+	return m.Word(2) == closingWord || (*f == *serviceEnded && c.instance.hasLeft())
+}
+
+// interrupted continues an attempt as if its instance had exited, if the call is idempotent and another
+// instance is known. Otherwise, the attempt fails with an error that matches naming.ErrInterrupted.
+func (e *Engine) interrupted(a *Call, f *Failure) {
+	err := naming.Interrupted(f)
+	c := a.root()
+	isAlternative := func(in *instance) bool { return in != a.instance && !slices.Contains(c.tooSmall, in.id) }
+	s := e.services[c.name]
+	mayMove := c.req.Idempotent && c.req.To.IsZero()
+	if !mayMove || s == nil || !slices.ContainsFunc(e.usable(c, s), isAlternative) {
+		e.failAttempt(a, err)
+		return
+	}
+	c.interruption = err
+	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.
+		c.busy = append(c.busy, a.instance.id)
+	}
+	e.instanceExited(e.now, a)
+	a.id = e.newID() // The peer is still connected, and its late PARTs must not match a later attempt.
+}

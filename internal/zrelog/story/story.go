@@ -1,0 +1,414 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+const (
+	// expired is the default time after which a silent peer is dropped. All reports about one event
+	// arrive within this time.
+	expired = 30 * time.Second
+	// Expected is how long a missing node is expected to return.
+	Expected = 24 * time.Hour
+	// shortLivedRetention is how long a short-lived node is remembered after a clean exit. A node is
+	// short-lived if it stayed for less than shortLivedLimit.
+	shortLivedRetention = 10 * time.Minute
+	shortLivedLimit     = time.Minute
+	// doubtAfter is how long a disagreement must last before it counts, because the reports of a
+	// failure arrive one by one.
+	doubtAfter = 500 * time.Millisecond
+	// discoveryTime is how long two nodes may take to discover each other.
+	discoveryTime = 5 * time.Second
+	// reportDelay is how much later than the reports of its peers a node's own report may
+	// arrive.
+	reportDelay = 2 * time.Second
+	// nextReport is the maximum time between two reports of a working node.
+	nextReport = zrelog.DefaultStatus + reportDelay
+	// judgeEvery is the minimum time between calls of judge.
+	judgeEvery = int64(250 * time.Millisecond)
+	// MaxNodes is the number of nodes that a Story remembers. Those that left are
+	// forgotten first.
+	MaxNodes = 2000
+	// maxDebt and pairsPerChange limit the work of Add, counted in the pairs of nodes that judge visits.
+	// Beyond maxDebt, states are updated less often, so the timeline may miss short changes.
+	maxDebt        = 50_000_000
+	pairsPerChange = 250
+	// maxDoubts limits the list of doubts, which could contain every pair of nodes.
+	maxDoubts = 25_000
+)
+
+// State is the state of a node.
+type State uint8
+
+// The states of a node.
+const (
+	Unknown   State = iota // there are no reports
+	Connected              // the node is responding
+	Quiet                  // the node has not responded for a few seconds
+	Silent                 // the node is not responding
+	Missing                // the node disappeared without a clean shutdown
+	Left                   // the node shut down cleanly
+)
+
+var stateNames = [...]string{"unknown", "connected", "quiet", "silent", "missing", "left"}
+
+// String returns the state in lower case.
+func (s State) String() string { return stateNames[s] }
+
+// MarshalText returns the same text as String.
+func (s State) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
+
+// UnmarshalText parses the result of String.
+func (s *State) UnmarshalText(b []byte) error {
+	i := slices.Index(stateNames[:], string(b))
+	if i < 0 {
+		return fmt.Errorf("story: %.20q is not a state", b)
+	}
+	*s = State(i)
+	return nil
+}
+
+// Stretch is a period in which a node, or the mesh, was in one state.
+type Stretch struct {
+	From, To int64 // ns; To is 0 while it lasts
+	State    State
+}
+
+// view is the state of a peer according to one node.
+type view struct {
+	state  State
+	at     int64
+	reason string
+}
+
+// node is the state of a node in a Story.
+type node struct {
+	id             zre.ID
+	name, endpoint string
+	member         string
+	run            int64
+	reports        bool
+	first, last    int64 // first and last report of the current session; last counts only its own
+	known          int64 // when its state was first known
+	alive          int64 // its latest sign of life: its own report, or a peer's report that it responded
+	collector      bool
+	leaf           bool
+	wasEntered     bool // a peer has reported its Enter
+	partial        bool // it has peers whose Enter is not in the log
+	status         Change
+	groups         map[string]bool
+	leads          map[string]bool
+	sees           map[*node]view
+
+	state        State
+	since        int64     // when the current state began
+	connectedAt  int64     // when it last connected
+	heard        int64     // approximate time of its last response, if it is unresponsive
+	past         []Stretch // periods in which it was not connected
+	seen, of     int       // numbers of nodes that see it and that could see it
+	stateReports int       // number of reports about its state
+	rowOfState   *Row      // the row of its last change of state
+	replaces     bool      // it replaced a departed node
+}
+
+// title returns the display name of n. A collector with a default name (an ID prefix) is labeled as
+// such, and a node without a name gets an ID prefix.
+func (n *node) title() string {
+	if n.name == "" {
+		return n.id.String()[:defaultNameLen]
+	}
+	if n.collector && len(n.name) == defaultNameLen && strings.HasPrefix(n.id.String(), n.name) {
+		return "collector " + n.name
+	}
+	return n.name
+}
+
+// defaultNameLen is the length of the ID prefix that serves as a node's default name.
+const defaultNameLen = 6
+
+// Story tracks the state of a mesh. It is not safe for concurrent use.
+type Story struct {
+	now    int64
+	judged int64
+	debt   int  // see maxDebt
+	dirty  bool // there are new reports since the last judge
+	// unsettled is true if a state may change without new reports.
+	unsettled bool
+	nodes     map[zre.ID]*node
+	order     []*node // sorted by ID, so that results do not depend on maps
+	parts     [][]*node
+	doubts    []Doubt
+	health    []Stretch
+	split     int64 // when the partition began; 0 if there is none
+	healing   int64 // since when the mesh has been fully or mostly connected
+	healed    int64 // when the last split ended
+	rows      []*Row
+	open      map[rowKey]*Row
+	visits    *Row
+	samples   samples
+	pauses    []Stretch
+	began     int64 // when the first state was known
+	started   int64 // the last start of the collector after a pause
+
+	endings    endings
+	lastRow    int64      // the ID of the latest row
+	dropped    func(*Row) // see OnDrop; may be nil
+	isFiltered bool       // see MarkFiltered
+}
+
+// Doubt records that From does not see To, although most other nodes do.
+type Doubt struct {
+	From, To zre.ID
+	State    State // Missing or Silent
+	Since    int64
+}
+
+// New returns an empty Story.
+func New() *Story {
+	return &Story{nodes: map[zre.ID]*node{}, open: map[rowKey]*Row{}}
+}
+
+// Add applies a change. A change that is older than the previous one is treated as happening now, except
+// for a line that is older than its run: it keeps its time, and is not a sign of life.
+func (s *Story) Add(c *Change) {
+	s.debt = max(s.debt-pairsPerChange, 0)
+	s.Advance(c.At)
+	if c.Paused != 0 {
+		s.pause(c)
+		return
+	}
+	if c.isBackdated {
+		s.addWithoutNode(c)
+		return
+	}
+	isLate := s.endings.isLate(c)
+	isLoneLine := s.isFiltered && c.Event == zrelog.Text
+	if s.nodes[c.Node] == nil && (isLate || isLoneLine) {
+		s.addWithoutNode(c)
+		return
+	}
+	n := s.node(c.Node)
+	if n == nil {
+		return
+	}
+	if c.Name != "" {
+		n.name = c.Name
+	}
+	if c.Event != zrelog.Gap && !isLate {
+		s.hearFrom(n, c)
+	}
+	about := n
+	if !c.Peer.IsZero() {
+		if about = s.node(c.Peer); about == nil {
+			return
+		}
+		namesPeer := c.Event != zrelog.Text && c.Event != zrelog.Gap
+		if about.name == "" && namesPeer {
+			about.name = c.Text // its Enter may be filtered out or pruned
+		}
+	}
+	switch c.Event {
+	case zrelog.Status:
+		s.samples.add(s.now, &n.status, c)
+		n.status = *c
+		n.status.At = s.now
+		n.checkPeers()
+	case zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Heard:
+		s.see(n, about, c)
+	default:
+		s.addOtherRows(n, about, c)
+	}
+}
+
+// hearFrom handles c as a sign of life of its reporter n.
+func (s *Story) hearFrom(n *node, c *Change) {
+	if c.Run != n.run && c.Run != 0 {
+		if n.run != 0 {
+			n.sees = map[*node]view{} // it has restarted without peers
+		}
+		n.run = c.Run
+		n.member = "" // Another key may have the ID.
+	}
+	n.member = cmp.Or(c.Member, n.member)
+	if !n.reports {
+		n.first = s.now
+	}
+	n.reports = true
+	n.last = s.now
+	if n.state != Connected || s.unconfirmed(n) {
+		s.dirty = true
+	}
+	n.alive = s.now
+}
+
+// addWithoutNode adds the row of a log line or a gap, but not its reporter.
+func (s *Story) addWithoutNode(c *Change) {
+	hasRow := c.Event == zrelog.Text || c.Event == zrelog.Gap
+	if hasRow && !c.Node.IsZero() {
+		n := &node{id: c.Node, name: c.Name}
+		s.addOtherRows(n, n, c)
+	}
+}
+
+// checkPeers uses a Status to detect that the log lacks some of n's peers, which happens after old
+// records are pruned.
+func (n *node) checkPeers() {
+	var met int64
+	for peer := range n.sees {
+		if sees(n, peer) {
+			met++
+		}
+	}
+	n.partial = n.status.Peers > met
+}
+
+// see handles a report of n about a peer.
+func (s *Story) see(n, peer *node, c *Change) {
+	v := view{at: s.now, state: Connected}
+	switch c.Event {
+	case zrelog.Enter:
+		if peer.endpoint == "" || !strings.HasPrefix(c.Endpoint, "tcp://[") {
+			peer.endpoint = c.Endpoint // an IPv4 address if a node sees one, so that it does not depend on the reporter
+		}
+		if c.Text != "" {
+			peer.name = c.Text
+		}
+		peer.member = cmp.Or(c.PeerMember, peer.member)
+		if peer.state != Connected {
+			peer.first = s.now
+		}
+		peer.collector = peer.collector || c.Collector
+		peer.leaf = c.PeerLeaf
+		n.leaf = c.Leaf
+		peer.wasEntered = true
+		if n.sees[peer].state == Left || c.createdAt() > s.endings.of(peer.id).created {
+			s.endings.cancel(peer.id)
+		}
+		peer.alive = s.now
+	case zrelog.Heard:
+		peer.alive = s.now
+	case zrelog.Evasive:
+		v.state = Quiet
+	case zrelog.Silent:
+		v.state = Silent
+	case zrelog.Exit:
+		v.state = Missing
+		v.reason = c.Reason
+		switch c.Reason {
+		case goodbye.Reason:
+			v.state = Left
+		case "replaced":
+			s.restarted(peer)
+			v.state = Connected // it reconnects immediately
+		}
+		s.samples.lose(s.now, c.Lost)
+	}
+	n.sees[peer] = v
+	if v.state == Left && s.haveMostSeenLeave(peer) {
+		s.endings.add(peer, c)
+	}
+	if row := peer.rowOfState; row != nil && s.now-row.Last < int64(expired) {
+		row.Lines++
+		row.Last = s.now
+	}
+	s.dirty = true
+}
+
+// MarkCollector records that a node is a collector. A Story also learns this from the peers of the
+// node, if they report.
+func (s *Story) MarkCollector(id zre.ID) {
+	if n := s.node(id); n != nil {
+		n.collector = true
+	}
+}
+
+// MarkFiltered records that the Story receives only some of the mesh's records, such as those of one
+// level. It then infers a connection only from an Enter, and no partition from the lack of a report.
+func (s *Story) MarkFiltered() { s.isFiltered = true }
+
+// Begin restarts the timeline at the current time. It removes all rows, but keeps the current state
+// of each node.
+func (s *Story) Begin() {
+	s.judge()
+	s.rows = nil
+	s.health = nil
+	s.visits = nil
+	clear(s.open)
+	for _, n := range s.order {
+		n.rowOfState = nil
+		n.past = nil
+		if n.known != 0 {
+			n.known = s.now
+			s.began = s.now
+		}
+		if n.known != 0 && n.state != Connected {
+			n.past = []Stretch{{From: s.now, State: n.state}}
+		}
+	}
+	s.setHealth()
+}
+
+// Advance sets the current time. Some states change over time without new reports.
+func (s *Story) Advance(now int64) {
+	if now <= s.now {
+		return
+	}
+	wait := now - s.judged
+	isChangeDue := s.dirty && wait >= judgeEvery
+	isRecheckDue := s.unsettled && wait >= int64(time.Second)
+	isDue := isChangeDue || isRecheckDue || wait >= int64(time.Minute)
+	if isDue && s.debt < maxDebt {
+		s.debt += len(s.order) * len(s.order)
+		s.judge()
+	}
+	s.now = now
+}
+
+// Settle is like Advance, but brings all states up to date immediately.
+func (s *Story) Settle(now int64) {
+	if s.dirty && now-s.now >= int64(time.Second) {
+		s.judge() // the last reports count from their own time, not from now
+	}
+	s.now = max(s.now, now)
+	if s.dirty || s.unsettled || s.now-s.judged >= int64(time.Minute) {
+		s.judge()
+	}
+}
+
+// node returns the node with that ID, and adds it if necessary. It returns nil for the
+// zero ID.
+func (s *Story) node(id zre.ID) *node {
+	if n := s.nodes[id]; n != nil || id.IsZero() {
+		return n
+	}
+	if len(s.order) >= MaxNodes {
+		s.forget(slices.MinFunc(s.order, func(a, b *node) int {
+			if (a.state == Connected) != (b.state == Connected) {
+				return map[bool]int{true: 1, false: -1}[a.state == Connected]
+			}
+			return int(a.since/1e6 - b.since/1e6)
+		}))
+	}
+	n := &node{id: id, first: s.now, groups: map[string]bool{}, leads: map[string]bool{}, sees: map[*node]view{}}
+	s.nodes[id] = n
+	at, _ := slices.BinarySearchFunc(s.order, id, func(n *node, id zre.ID) int { return n.id.Compare(id) })
+	s.order = slices.Insert(s.order, at, n)
+	return n
+}
+
+// forget removes a node.
+func (s *Story) forget(old *node) {
+	delete(s.nodes, old.id)
+	s.order = slices.DeleteFunc(s.order, func(n *node) bool { return n == old })
+	for _, n := range s.order {
+		delete(n.sees, old)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -49,16 +50,15 @@ type lifecycle struct {
 	phase     phase
 	ownership ownership
 	draining  []*Service   // closed services that still have calls
-	leftAt    time.Time    // when this node last left the group of a service
+	leftAt    time.Time    // when this node last left a group that callers use
 	aborted   bool         // a call was aborted because the context of Close ended
 	changed   clock.Signal // broadcast when a condition of waitUntil may have changed
 
-	sealed            []*Service // the endpoints of the application that Node.Shutdown has reached, newest first
-	hasExplainedOrder bool       // the warning about a layer that closes before its handlers was logged
+	shutdown
 }
 
-// Close stops offering the service. Queued and newly arriving calls go to other instances. Close
-// returns when the running calls have finished and their responses have been passed to the node, or
+// Close stops offering the service. Queued and new calls go to other instances, except for retries
+// whose [Key] this node knows. Close returns when the running calls have finished and their responses have been passed to the node, or
 // when ctx is done. Handlers are canceled after 30 s, unless Options.Patient is set. That timeout
 // does not apply to a finished response, which continues to be sent as long as the caller keeps
 // reading.
@@ -129,22 +129,32 @@ func (s *Service) drain() {
 func (m *Mesh) announce(service string) error {
 	m.announcing.Lock()
 	defer m.announcing.Unlock()
+	group := engine.Group(service)
 	m.mu.Lock()
 	g := m.services[service]
 	offered := g != nil && slices.ContainsFunc(g.own, func(s *Service) bool { return !s.isClosing })
-	if !offered && m.joined[service] {
-		m.leftAt = time.Now()
-	}
+	keepsKeys := !offered && m.joined[group] && m.engine.HasKeys(service)
 	m.mu.Unlock()
-	if offered == m.joined[service] {
+	if keepsKeys {
+		_ = m.setJoined(naming.KeysGroup, true) // Without it, retries go to other instances.
+	}
+	return m.setJoined(group, offered)
+}
+
+// setJoined joins or leaves a group, if necessary. The caller must hold announcing.
+func (m *Mesh) setJoined(group string, isJoined bool) error {
+	switch {
+	case isJoined == m.joined[group]:
 		return nil
+	case isJoined:
+		m.joined[group] = true
+		return m.node.Join(group)
 	}
-	if offered {
-		m.joined[service] = true
-		return m.node.Join(engine.Group(service))
-	}
-	delete(m.joined, service)
-	return m.node.Leave(engine.Group(service))
+	delete(m.joined, group)
+	m.mu.Lock()
+	m.leftAt = time.Now()
+	m.mu.Unlock()
+	return m.node.Leave(group)
 }
 
 // Close closes all services as Service.Close does, waits for this node's outgoing calls, and detaches
@@ -204,6 +214,9 @@ func (m *Mesh) shutDown() {
 	m.phase = phaseClosing
 	m.mu.Unlock()
 	m.waitUntil(m.sending, func() bool { return m.wakers.active == 0 })
+	m.announcing.Lock()
+	_ = m.setJoined(naming.KeysGroup, false) // It fails only if the node has closed, which also ends its groups.
+	m.announcing.Unlock()
 	m.linger()
 	if !m.flushed(m.sending, func(o *outbox) bool { return o.hasAnswer }) {
 		m.mu.Lock()
@@ -230,7 +243,7 @@ func (m *Mesh) leaveStandIn() {
 // linger waits for calls that were sent before their callers learned that the service had closed.
 // They get BUSY, and go to other instances. Without an answer, they would be in doubt.
 //
-// Callers with a recent go-zyre release acknowledge the change. All others are given a few round trips.
+// go-zyre callers acknowledge the change. Third-party callers are given a few round trips.
 func (m *Mesh) linger() {
 	var longest time.Duration
 	for _, p := range m.node.Peers() {
@@ -239,7 +252,7 @@ func (m *Mesh) linger() {
 	trips := minLinger + lingerRoundTrips*longest
 	m.mu.Lock()
 	left := m.leftAt
-	if len(m.sealed) > 0 { // Endpoints that divert calls may stay in their groups until the time for Shutdown is up.
+	if m.isStopping { // Endpoints may stay in their groups until the time for Shutdown is up.
 		defer func() { _ = clock.Sleep(m.sending, time.Until(left.Add(min(trips, lateLinger)))) }()
 	}
 	m.mu.Unlock()

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/internal/service/served"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,7 +31,7 @@ func (m *Mesh) countOutgoing(name string, began mono.Time, err error) {
 }
 
 // countIncoming reports incoming calls that have ended. The caller must hold mu.
-func (m *Mesh) countIncoming(calls []served.Call) {
+func (m *Mesh) countIncoming(calls []engine.Served) {
 	if len(calls) == 0 || !m.observers.IsActive() {
 		return
 	}

@@ -19,7 +19,7 @@
 //
 // Every node that offers a service is an instance of it, including the caller's own node. The caller
 // picks two instances at random, and uses the one to which it has fewer calls in flight. It skips
-// instances that are busy or lack the endpoint, and avoids those whose node is silent.
+// instances that are busy or lack the endpoint, and avoids those whose node is silent or shutting down.
 //
 // # Errors and retries
 //
@@ -41,7 +41,7 @@
 // A caller cannot know whether a call ran on an instance that disappeared, so there is no
 // exactly-once delivery. An idempotent call is retried on another instance whenever its instance
 // disappears. With [Key], an instance runs a call only once, and returns the stored response to its
-// retries.
+// retries. Once that instance has exited, a retry runs again.
 //
 // # Large requests and responses
 //
@@ -50,8 +50,8 @@
 // that they do not delay small calls. On a slow link, set an idle timeout with [Patience] instead of
 // a deadline.
 //
-// A split message is reassembled before your code sees it. Messages are not split if the peer runs
-// a release before 0.2.0 or a third-party implementation.
+// A split message is reassembled before your code sees it. Messages are not split if the peer is a
+// third-party implementation without that extension.
 //
 // The protocol takes a few lines to implement in another language: see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.

@@ -127,11 +127,13 @@ type handlerStats struct {
 	requests, errors int
 	last             string
 	processing       time.Duration
+	longest          time.Duration // the longest recent call: it decays with each shorter one
 }
 
 func (f *handlerStats) add(took time.Duration, failed bool, text string) {
 	f.requests++
 	f.processing += took
+	f.longest = max(took, f.longest-f.longest/64)
 	if failed {
 		f.errors++
 		f.last = text

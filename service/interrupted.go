@@ -7,7 +7,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -48,7 +47,7 @@ func (x *execution) noteInterruption(cause failureCause) {
 	m := x.mesh
 	s := x.service
 	isShuttingDown := hooks.LayersOf(m.node).IsClosing.Load()
-	enginehooks.Of(x.engineRun).WasInterrupted = cause == programEnded || s.isClosing || isShuttingDown
+	x.engineRun.WasInterrupted = cause == programEnded || s.isClosing || isShuttingDown
 
 	// Until Shutdown has passed the endpoint, it has closed only what was opened later.
 	wasOpenedLater := cause == layerClosed && isShuttingDown && s.isOffered()

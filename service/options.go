@@ -70,9 +70,12 @@ func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 // the caller gave up before the handler succeeded. Failures are not stored, so a retry after a failure
 // runs the handler again.
 //
-// Each instance remembers only the keys that it has received. A Mesh sends a retry to the instance
-// that received the key, as long as that instance still offers the service. A retry from another
-// node, or after a restart, must select that instance with [To].
+// Each instance remembers only the keys that it has received, and only in memory. A Mesh sends a retry to the
+// instance that received the key, even if its endpoint has closed. A retry from another node, or after
+// the caller's restart, must select that instance with [To].
+//
+// Once that instance has exited or closed its Mesh, a retry runs again on another one. If that would do harm,
+// store Request.Key in the same transaction as the call's effect, where all instances can check it.
 func Key(key string) CallOption {
 	return func(o *callOptions) {
 		o.req.Key = key

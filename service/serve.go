@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -126,6 +125,7 @@ type Service struct {
 	callers           map[zyre.ID]bool // the connected peers that it has answered; guarded by the Mesh's mu
 	isClosing         bool             // it is sealed or closed; guarded by the Mesh's mu
 	layer             *hooks.Layer     // nil for $ping, $info and $stats
+	shutdownErr       error            // why Shutdown has stopped waiting for it; guarded by the Mesh's mu
 }
 
 // group is a service of this node, with all its endpoints.
@@ -188,7 +188,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		m.services[service] = g
 		m.offerSystem(g)
 	}
-	enginehooks.Of(m.engine).Discovered(m.nodeStart, service) // Only a new node has yet to find the other instances.
+	m.engine.Discovered(m.nodeStart, service) // Only a new node has yet to find the other instances.
 	m.engine.Joined(m.node.ID(), service)
 	m.perform()
 	m.mu.Unlock()

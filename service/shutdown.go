@@ -1,16 +1,16 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,54 +27,150 @@ func (s *Service) isApplication() bool {
 // isOffered reports whether the endpoint still accepts any calls. The caller must hold the Mesh's mu.
 func (s *Service) isOffered() bool { return slices.Contains(s.group.own, s) }
 
-// shutDown is called when Node.Shutdown reaches an endpoint.
+// shutdown is the state of the application's endpoints during Node.Shutdown. The Mesh's mu guards it.
 //
-// The application's endpoints that are adjacent in the order of Shutdown stay open to each other's handlers,
-// and close with the oldest one. They cannot stay longer, because their handlers may use the next layer.
+// Endpoints that are adjacent in the order of Shutdown stop together, because their handlers may call each other,
+// directly or through other nodes. Each is sealed when the others no longer need it, and then serves only nested
+// calls and known keys. They close before the next layer does, because their handlers may use it.
+type shutdown struct {
+	isStopping        bool       // Shutdown has reached an endpoint of the application
+	reached           []*Service // the adjacent endpoints that it is waiting for, newest first
+	reachedAt         mono.Time
+	sealed            []*Service
+	hasExplainedOrder bool // the warning about a layer that closes before its handlers was logged
+}
+
+// shutDown is called when Node.Shutdown reaches an endpoint. It also closes the adjacent older ones.
 func (s *Service) shutDown(ctx context.Context) error {
 	if !s.isApplication() {
 		return s.Close(ctx)
 	}
 	m := s.mesh
-	var err error
-	if !s.seal(ctx) {
-		err = s.Close(ctx)
-	}
-	next := hooks.LayersOf(m.node).Below(s.layer)
 	m.mu.Lock()
-	endpoints := m.applicationEndpoints()
-	isOldest := !slices.ContainsFunc(endpoints, func(other *Service) bool { return other.layer == next })
-	sealed := slices.DeleteFunc(slices.Clone(m.sealed), func(other *Service) bool { return !other.isOffered() })
+	if err := s.shutdownErr; err != nil {
+		m.mu.Unlock()
+		return err
+	}
+	isFirst := !m.isStopping
+	m.isStopping = true
+	older := m.reach(s)
 	m.mu.Unlock()
-	if isOldest {
-		for _, other := range sealed {
-			err = cmp.Or(err, other.Close(ctx))
+	if isFirst {
+		_ = m.node.Join(naming.StoppingGroup) // Without it, callers move on when each endpoint closes.
+		go m.sealInTime(ctx)
+	}
+	isUnfinished := func(s *Service) bool { return s.isOffered() && (!s.isClosing || m.engine.HasOuterCalls(s.offer)) }
+	m.waitUntil(ctx, func() bool { return !slices.ContainsFunc(m.reached, isUnfinished) })
+	err := s.Close(ctx)
+	for _, other := range older {
+		if other.Close(ctx) != nil { // Its own layer reports that, without waiting a second time.
+			m.mu.Lock()
+			other.shutdownErr = context.Cause(ctx)
+			m.mu.Unlock()
 		}
 	}
 	return err
 }
 
-// seal diverts the calls of all the application's endpoints, closes s to all but nested calls, and waits for
-// its other calls. It reports false if ctx is done first, or if s is being closed already.
-func (s *Service) seal(ctx context.Context) bool {
-	m := s.mesh
-	offer := enginehooks.Of(s.offer)
-	m.mu.Lock()
-	for _, other := range m.applicationEndpoints() {
-		enginehooks.Of(other.offer).Divert()
+// reach begins to stop newest and the endpoints directly below it, and returns the latter. The caller must hold mu.
+func (m *Mesh) reach(newest *Service) (older []*Service) {
+	endpoints := m.applicationEndpoints()
+	for s := newest; ; {
+		s.offer.MarkRuns()
+		next := hooks.LayersOf(m.node).Below(s.layer)
+		i := slices.IndexFunc(endpoints, func(other *Service) bool { return other.layer == next })
+		if i < 0 {
+			break
+		}
+		s = endpoints[i]
+		older = append(older, s)
 	}
-	if s.isOffered() {
+	m.reached = append([]*Service{newest}, older...)
+	m.reachedAt = m.clock.Now()
+	m.changed.Broadcast()
+	return older
+}
+
+// sealInTime seals each endpoint of the application when that is due, until the Mesh ends. It uses only the deadline of ctx.
+func (m *Mesh) sealInTime(ctx context.Context) {
+	deadline := mono.Never
+	if at, ok := ctx.Deadline(); ok {
+		deadline = m.clock.At(at)
+	}
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		m.mu.Lock()
+		changed := m.changed.Next()
+		now := m.clock.Now()
+		services, next := m.sealDue(now, deadline)
+		m.mu.Unlock()
+		for _, name := range services {
+			_ = m.announce(name) // It fails only if the node has closed, which also ends its groups.
+		}
+		timer.Reset(next.Sub(now))
+		select {
+		case <-changed:
+		case <-timer.C:
+		case at := <-hooks.LayersOf(m.node).GraceEnd:
+			deadline = deadline.Min(m.clock.At(at))
+		case <-m.ctx.Done():
+			return
+		}
+	}
+}
+
+// sealDue seals the endpoints whose time has come. It returns their services, and when the next one is due. The
+// caller must hold mu.
+func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Time) {
+	next = mono.Never
+	for _, s := range m.applicationEndpoints() {
+		if s.isClosing {
+			continue
+		}
+		if at := s.sealTime(now, deadline); at > now {
+			next = next.Min(at)
+			continue
+		}
 		s.isClosing = true
 		m.sealed = append(m.sealed, s)
-		offer.Seal(m.clock.Now())
+		m.engine.Seal(now, s.offer)
+		services = append(services, s.group.name)
 	}
-	m.perform()
-	m.mu.Unlock()
-	_ = m.announce(s.group.name) // It fails only if the node has closed, which also ends its groups.
-	isAnswered := m.waitUntil(ctx, offer.HasOnlyNestedCalls)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return isAnswered && s.isOffered()
+	if len(services) > 0 {
+		m.perform()
+	}
+	slices.Sort(services)
+	return services, next
+}
+
+// sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.
+func (s *Service) sealTime(now, deadline mono.Time) mono.Time {
+	m := s.mesh
+	needs := s.handlerStats.longest + s.handlerStats.longest/4 // for a new call
+	lastChance := deadline
+	if deadline != mono.Never {
+		lastChance = deadline.Add(-needs)
+	}
+	i := slices.Index(m.reached, s)
+	if i < 0 {
+		return lastChance
+	}
+	// It waits for the calls that Shutdown has found running, unless they hang, and for all calls of newer endpoints.
+	// If it also waited for later calls of older ones, two busy endpoints would keep each other open.
+	timeout := m.engine.DrainTimeout()
+	until := now
+	for j, other := range m.reached {
+		isNewer := j < i
+		switch {
+		case other == s:
+		case other.offer.HasMarkedRuns() && (isNewer || needs < timeout):
+			until = max(until, m.reachedAt.Add(timeout))
+		case isNewer && m.engine.HasOuterCalls(other.offer):
+			until = mono.Never
+		}
+	}
+	return until.Min(lastChance)
 }
 
 // isInHandler reports whether a call with ctx is made on behalf of a handler. The caller must hold mu.
@@ -82,7 +178,7 @@ func (m *Mesh) isInHandler(ctx context.Context) bool {
 	if RequestOf(ctx) != nil {
 		return true
 	}
-	if len(m.sealed) == 0 {
+	if !m.isStopping {
 		return false // Identifying the goroutine is too slow for every call.
 	}
 	c := m.callbacks[goroutine.Current()]

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -52,31 +54,169 @@ func stallShutdown(t *testing.T, h *meshtest.Host, newest string, opts ...servic
 	}
 }
 
-func TestShutdownDivertsTheCallsOfAllEndpoints(t *testing.T) {
+func TestCallersPreferTheInstancesThatStay(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
-		serve(t, bob.Mesh, "job", answersAs("bob"), service.Parallel(1))
-		var calls sync.WaitGroup
-		for _, want := range []string{"bob", "cat"} { // The second one is queued.
-			calls.Go(func() { check.Equal(t, "earlier call", resultOf(ann, "job", "5s"), want) })
-			time.Sleep(time.Second)
-		}
-		serve(t, cat.Mesh, "job", answersAs("cat"), service.Parallel(1), service.Waiting(0))
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		serve(t, cat.Mesh, "job", answersAs("cat"))
 		defer stallShutdown(t, bob, "job.newest")()
+		var calls sync.WaitGroup
 		for range 5 {
-			calls.Go(func() { check.Equal(t, "while the other is busy", resultOf(ann, "job", "1s"), "cat") })
+			calls.Go(func() { check.Equal(t, "any instance", resultOf(ann, "job", "1s"), "cat") })
 		}
 		calls.Wait()
-		for _, name := range []string{"job", "job.newest"} {
-			_, err := ann.Mesh.Call(t.Context(), name, nil, service.To(bob.ID()), service.NoWait())
-			check.Equal(t, name+" is busy", errors.Is(err, service.ErrBusy), true)
-		}
-		var all []string
-		for answer, err := range ann.Mesh.CallAll(t.Context(), "job", nil) {
-			all = append(all, fmt.Sprintf("%s %v", answer.Body, err))
-		}
-		check.Equal(t, "CallAll", all, []string{"cat <nil>"})
-		check.Equal(t, "local call", resultOf(bob, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
+		check.Equal(t, "named receiver", resultOf(ann, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
+		check.Equal(t, "CallAll", allResults(ann, "job"), []string{"bob <nil>", "cat <nil>"})
 	})
+}
+
+// allResults returns the sorted responses and errors of CallAll.
+func allResults(from *meshtest.Host, name string) (all []string) {
+	for answer, err := range from.Mesh.CallAll(context.Background(), name, nil) {
+		all = append(all, fmt.Sprintf("%s %v", answer.Body, err))
+	}
+	slices.Sort(all)
+	return all
+}
+
+func TestCallsToAStoppingNodeKeepTheirOrder(t *testing.T) {
+	simulate(t, zyretest.Link{Delay: 20 * ms}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		var got, want []string
+		serve(t, bob.Mesh, "step", func(_ context.Context, r *service.Request) ([]byte, error) {
+			time.Sleep(100 * ms)
+			got = append(got, string(r.Body))
+			return nil, nil
+		}, service.Parallel(1))
+		serve(t, cat.Mesh, "step", reverse)
+		var calls sync.WaitGroup
+		calls.Go(func() {
+			for i := range 60 {
+				time.Sleep(50 * ms)
+				want = append(want, fmt.Sprint(i))
+				calls.Go(func() { check.Equal(t, "result", resultOf(ann, "step", fmt.Sprint(i), service.To(bob.ID())), "") })
+			}
+		})
+		defer stallShutdown(t, bob, "newest")()
+		calls.Wait()
+		check.Equal(t, "order", got, want)
+	})
+}
+
+func TestAdjacentEndpointsStayOpenWhileOneFinishesItsCalls(t *testing.T) {
+	for _, names := range [][]string{{"halt", "drive"}, {"drive", "halt"}} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			for _, name := range names {
+				serve(t, bob.Mesh, name, answersAs("bob"))
+			}
+			var running sync.WaitGroup
+			defer running.Wait()
+			running.Go(func() { check.Equal(t, "drive", resultOf(ann, "drive", "20s"), "bob") })
+			time.Sleep(2 * time.Second)
+			running.Go(func() { resultOf(ann, "halt", "2s") }) // Both are busy when Shutdown begins.
+			time.Sleep(time.Second)
+			running.Go(func() {
+				began := time.Now()
+				check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+				check.Equal(t, "duration", time.Since(began).Round(time.Second), 17*time.Second)
+			})
+			time.Sleep(10 * time.Second)
+			check.Equal(t, "halt", allResults(ann, "halt"), []string{"bob <nil>"})
+			check.Equal(t, "instances that accept a drive", len(ann.Mesh.Instances("drive")), 0)
+		})
+	}
+}
+
+func TestEndpointsThatHangKeepEachOtherOpenFor30Seconds(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		for _, name := range []string{"older", "newer"} {
+			serve(t, bob.Mesh, name, answersAs("bob"))
+			go ann.Mesh.Call(t.Context(), name, []byte("1h"))
+		}
+		time.Sleep(2 * time.Second)
+		began := time.Now()
+		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+		check.Equal(t, "duration", time.Since(began).Round(time.Second), time.Minute)
+	})
+}
+
+func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
+	const never = time.Hour
+	for _, c := range []struct {
+		takes, deadline, cancel, closes time.Duration
+	}{
+		{takes: 2 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 7500 * ms},
+		{takes: 4 * time.Second, deadline: 4 * time.Second, cancel: never, closes: 0},
+		{takes: 800 * ms, deadline: never, cancel: 0, closes: time.Second}, // The grace period is 2 s.
+		{takes: 800 * ms, deadline: never, cancel: 3 * time.Second, closes: 4 * time.Second},
+		{takes: 25 * time.Second, deadline: never, cancel: never, closes: 0}, // Handlers get 30 s.
+	} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			serve(t, bob.Mesh, "slow", answersAs("bob"))
+			serve(t, bob.Mesh, "job", answersAs("bob"))
+			resultOf(ann, "job", c.takes.String())
+			go resultOf(ann, "slow", "20s")
+			time.Sleep(time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
+			defer time.AfterFunc(c.cancel, cancel).Stop()
+			began := time.Now()
+			go bob.Mesh.Node().Shutdown(ctx)
+			for len(ann.Mesh.Node().PeersByGroup("@job")) > 0 {
+				time.Sleep(10 * ms)
+			}
+			check.Equal(t, fmt.Sprintf("%+v", c), time.Since(began).Round(100*ms), c.closes)
+			bob.Mesh.Node().Shutdown(context.Background())
+		})
+	}
+}
+
+func TestAHandlerThatHangsUsesOneGracePeriodAndIsNamed(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		bob.Mesh.Node().OnShutdown("database", func(ctx context.Context) error { return clock.Sleep(ctx, 1500*ms) })
+		serve(t, bob.Mesh, "hangs", answersAs("bob"))
+		serve(t, bob.Mesh, "idle", answersAs("bob"))
+		go resultOf(ann, "hangs", "1h")
+		time.Sleep(2 * time.Second)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		text := fmt.Sprint(bob.Mesh.Node().Shutdown(ctx))
+		for layer, hasFailed := range map[string]bool{`"hangs"`: true, `"idle"`: false, "database": false} {
+			check.Equal(t, layer+" in "+text, strings.Contains(text, layer), hasFailed)
+		}
+	})
+}
+
+func TestARetryFindsItsKeyAtAnEndpointThatHasClosed(t *testing.T) {
+	stops := map[string]func(*meshtest.Host, *service.Service){
+		"Service.Close": func(_ *meshtest.Host, s *service.Service) { s.Close(context.Background()) },
+		"Mesh.Close":    func(h *meshtest.Host, _ *service.Service) { h.Mesh.Close(context.Background()) },
+		"Node.Shutdown": func(h *meshtest.Host, _ *service.Service) { h.Mesh.Node().Shutdown(context.Background()) },
+	}
+	for name, stop := range stops {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+			runs := 0
+			pay := serve(t, bob.Mesh, "pay", func(_ context.Context, r *service.Request) ([]byte, error) {
+				runs++
+				d, _ := time.ParseDuration(string(r.Body))
+				time.Sleep(d)
+				return []byte("bob"), nil
+			})
+			stored, running := service.Key("stored-0123456789"), service.Key("running-0123456789")
+			resultOf(ann, "pay", "", stored)
+			short, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			ann.Mesh.Call(short, "pay", []byte("10s"), running)
+			serve(t, cat.Mesh, "pay", answersAs("cat"))
+			go stop(bob, pay)
+			time.Sleep(time.Second)
+			check.Equal(t, name+": new key", resultOf(ann, "pay", "", service.Key("new-key-0123456789")), "cat")
+			check.Equal(t, name+": stored", resultOf(ann, "pay", "", stored), "bob")
+			check.Equal(t, name+": from another node", resultOf(cat, "pay", "", stored, service.To(bob.ID())), "bob")
+			check.Equal(t, name+": running", resultOf(ann, "pay", "10s", running), "bob")
+			check.Equal(t, name+": runs", runs, 2)
+			time.Sleep(time.Second)
+			want := map[bool]string{true: "bob", false: "cat"}[name == "Service.Close"]
+			check.Equal(t, name+": afterwards", resultOf(ann, "pay", "", stored), want)
+		})
+	}
 }
 
 func TestShutdownAcceptsCallsThatHaveNowhereElseToGo(t *testing.T) {
@@ -102,7 +242,7 @@ func TestShutdownAcceptsCallsThatHaveNowhereElseToGo(t *testing.T) {
 	})
 }
 
-func TestTheEndpointsOfLayersNeitherDivertNorStartIt(t *testing.T) {
+func TestTheEndpointsOfLayersStayOpenAndAnnounceNothing(t *testing.T) {
 	layer := []service.ServeOption{hooks.LayerEndpoint[*service.Service]}
 	for _, c := range []struct {
 		newest       string
@@ -113,6 +253,8 @@ func TestTheEndpointsOfLayersNeitherDivertNorStartIt(t *testing.T) {
 			serve(t, cat.Mesh, "job", answersAs("cat"))
 			defer stallShutdown(t, bob, c.newest, c.newer...)()
 			check.Equal(t, "result", resultOf(ann, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
+			isAnnounced := len(ann.Mesh.Node().PeersByGroup(naming.StoppingGroup)) > 0
+			check.Equal(t, "announced", isAnnounced, c.older != nil)
 		})
 	}
 }
@@ -134,6 +276,7 @@ func TestHandlersCallANewerEndpointDuringShutdown(t *testing.T) {
 			return bob.Mesh.Call(ctx, "inner", []byte("1s"))
 		})
 		serve(t, bob.Mesh, "inner", answersAs("bob"), service.Parallel(1))
+		resultOf(ann, "inner", "29s") // After such a long call, Shutdown seals it immediately.
 		var calls sync.WaitGroup
 		for range 2 {
 			calls.Go(func() { check.Equal(t, "result", resultOf(ann, "outer", ""), "bob") })

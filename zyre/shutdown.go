@@ -59,9 +59,9 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // [Node.OnShutdown]. Shutdown continues if a layer fails or panics. It returns all errors joined
 // together, each labeled with the name of its layer.
 //
-// Each endpoint of a service is a layer. When Shutdown reaches the application's newest one, all of the
-// application's endpoints send new remote calls to other instances, if there are any. Open maps and other
-// layers before the endpoints whose handlers use them.
+// Each endpoint of a service is a layer. When Shutdown reaches the application's newest one, the node
+// announces that it is stopping, and callers prefer other instances. Open maps and other layers before the
+// endpoints whose handlers use them.
 //
 // If the deadline of ctx passes during the call, the remaining layers abort their work. If the node drops
 // messages because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
@@ -129,8 +129,12 @@ func (s *teardown) start(ctx, given context.Context, n *Node) {
 	layerCtx, s.abortLayers = context.WithCancelCause(context.WithoutCancel(ctx))
 	nodeCtx, s.abortNode = context.WithCancel(ctx)
 	s.done = make(chan struct{})
+	graceEnd := make(chan time.Time, 1)
+	hooks.LayersOf(&n.nodeHooks).GraceEnd = graceEnd
+	stopWatching := context.AfterFunc(ctx, func() { graceEnd <- time.Now().Add(cancelGrace) })
 	go func() {
 		defer close(s.done)
+		defer stopWatching()
 		defer s.abortNode()
 		defer s.abortLayers(nil)
 		if deadline, ok := ctx.Deadline(); ok {

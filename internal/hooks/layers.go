@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // Layer is something that Node.Shutdown closes before it closes the node.
@@ -25,6 +26,9 @@ type Layer struct {
 type Layers struct {
 	// IsClosing is set when Node.Shutdown begins to close the layers.
 	IsClosing atomic.Bool
+	// GraceEnd receives the time at which Shutdown will abort a layer, once its context is canceled. It is set before
+	// the first layer closes.
+	GraceEnd chan time.Time
 
 	mu    sync.Mutex
 	stack []*Layer

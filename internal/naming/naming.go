@@ -21,6 +21,14 @@ const (
 	BusyBridges = ServiceGroup + "bridges/busy" // a whole name
 )
 
+// The hidden groups in which a node announces the state of its services.
+const (
+	// StoppingGroup has the nodes that are shutting down. Callers prefer other instances.
+	StoppingGroup = ServiceGroup + "services/#stopping"
+	// KeysGroup has the nodes that still answer idempotency keys of a service whose group they have left.
+	KeysGroup = ServiceGroup + "services/#keys"
+)
+
 // InboxGroup is the hidden group of the nodes that fetch the files of every peer that announces some.
 const InboxGroup = ServiceGroup + "files/#inbox"
 

@@ -20,15 +20,12 @@ const (
 var ErrDenied = errors.New("the rules of the roster do not allow it")
 
 // ErrServiceEnded is matched by the failure of a call whose handler was canceled by its closing service, and
-// may still be running. Released peers recognize its text.
+// may still be running.
 var ErrServiceEnded = errors.New("the service has ended")
 
 // ErrInterrupted is matched by the failure of a call that has no result because its instance was stopping. A
 // handler returns an error that matches it if only the handler knows that.
 var ErrInterrupted = errors.New("the call was interrupted")
-
-// ErrDiverted is matched, together with service.ErrBusy, if the only instance that a call may use is shutting down.
-var ErrDiverted = errors.New("the instance is shutting down")
 
 // RefusedVerb returns the denied verb if a FAIL response was caused by the rules, and "" otherwise. It
 // checks the text, because a handler may use the same code for its own reasons.

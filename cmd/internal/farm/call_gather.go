@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -58,21 +55,17 @@ func (r *callRequest) GatherAll(ctx context.Context, opts []service.CallOption, 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
-		calls    sync.WaitGroup
-		showing  sync.Mutex // guards showErr and stopping
-		showErr  error
-		stopping int
-		mu       sync.Mutex // guards called
-		called   []zyre.Peer
+		calls   sync.WaitGroup
+		showing sync.Mutex // guards showErr
+		showErr error
+		mu      sync.Mutex // guards called
+		called  []zyre.Peer
 	)
 	call := func(peer zyre.Peer) {
 		answer := r.gatherFrom(ctx, peer, opts, timeout)
 		showing.Lock()
 		defer showing.Unlock()
-		if errors.Is(answer.Err, naming.ErrDiverted) {
-			stopping++
-			fmt.Fprintf(r.Stderr, "zyre: warning: not called, because it is shutting down: %s\n", console.NameWithID(peer.Name, peer.ID))
-		} else if err := show(answer); err != nil {
+		if err := show(answer); err != nil {
 			showErr = err
 			cancel()
 		}
@@ -100,9 +93,6 @@ func (r *callRequest) GatherAll(ctx context.Context, opts []service.CallOption, 
 	}
 	r.warnOfUnreached(called)
 	calls.Wait()
-	if stopping == len(called) {
-		return service.ErrNoInstance
-	}
 	return cmp.Or(showErr, err)
 }
 

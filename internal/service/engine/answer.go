@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
-	"github.com/zyremesh/go-zyre/internal/service/served"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -111,7 +109,7 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		f := a.run.failure
 		a.outcome = f
 		text := f.Text[:min(len(f.Text), maxText)]
-		return encode("FAIL", []byte(text), failWords(a.id, f, enginehooks.Of(a.run).WasInterrupted)...), true, false
+		return encode("FAIL", []byte(text), failWords(a.id, f, a.run.WasInterrupted)...), true, false
 	case len(a.parts) == 0 && !a.restNeedsPart():
 		a.outcome = nil
 		if a.last == nil {
@@ -204,7 +202,7 @@ func (e *Engine) giveUp(a *Answer, f *Failure) {
 
 // redirect answers BUSY to a call that has not started, so that its caller tries again.
 func (e *Engine) redirect(a *Answer) {
-	e.sendBusy(a.run.Offer, a.peer.id, a.id)
+	e.reply(a.peer.id, "BUSY", "", a.id)
 	a.outcome = ErrBusy
 	e.drop(a)
 }
@@ -221,7 +219,7 @@ func (e *Engine) drop(a *Answer) {
 	}
 	r := a.run
 	o := r.Offer
-	e.fx.Served = append(e.fx.Served, served.Call{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
+	e.fx.Served = append(e.fx.Served, Served{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	o.removeAnswer(a)
 	e.fx.Wake = append(e.fx.Wake, a)

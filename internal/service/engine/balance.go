@@ -77,6 +77,12 @@ type choice struct {
 // pick returns the instance for a call. If there is none, occupied has those that the call should wait for,
 // and is valid until the next call.
 func (e *Engine) pick(now mono.Time, c *Call) (chosen *instance, occupied []*instance) {
+	if in := e.formerInstance(c); in != nil {
+		if slices.Contains(c.busy, in.id) {
+			return nil, nil
+		}
+		return in, nil
+	}
 	s := e.services[c.name]
 	if s == nil {
 		return nil, nil
@@ -95,9 +101,6 @@ func (e *Engine) pick(now mono.Time, c *Call) (chosen *instance, occupied []*ins
 		default:
 			ch.free = append(ch.free, in)
 		}
-	}
-	if len(c.divertedBy) > 0 {
-		ch.avoidStopping(c)
 	}
 	best := ch.best(now, c)
 	if s.slowStart != nil { // A call that has waited for an idle instance must get it.

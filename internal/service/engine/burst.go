@@ -45,8 +45,8 @@ func (c *Call) isHeld() bool { return c.burst != nil && c.burst.held.has(c) }
 
 func (b *burst) holdsCalls() bool { return len(b.held) > 0 }
 
-// discovered implements enginehooks.Hooks.Discovered.
-func (e *Engine) discovered(at mono.Time, name string) {
+// Discovered precedes Joined, and reports when the instance appeared. Without it, no call waits for further instances.
+func (e *Engine) Discovered(at mono.Time, name string) {
 	if s := e.service(name); len(s.instances) == 0 {
 		s.slowStart = &slowStart{until: at.Add(slowStartTime)}
 	}

@@ -11,7 +11,7 @@ import (
 // Unlike that of the scripts, the real driver pulls calls in any order.
 func TestANewCallDoesNotOvertakeAHeldOne(t *testing.T) {
 	e := New(Config{})
-	e.discovered(0, "work")
+	e.Discovered(0, "work")
 	e.Joined(enginetest.ID("BOB"), "work")
 	newCall := func() *Call { return check.Must(e.Call(Request{Name: "work"})) }
 	pull := func(now mono.Time, c *Call, want bool) {

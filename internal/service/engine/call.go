@@ -25,11 +25,11 @@ type Request struct {
 	Idempotent bool          // the call may run twice, so it is retried if its instance exits or falls silent
 	NoWait     bool          // fail immediately if there is no instance, or if all are busy
 	Stream     bool          // the response is read piece by piece instead of being buffered
+	IsNested   bool          // a handler of this node makes the call
 }
 
 // Call is a call in progress.
 type Call struct {
-	callHooks
 	Ref      any // for the driver's use
 	req      Request
 	name     string // name of the service
@@ -41,6 +41,7 @@ type Call struct {
 	err      error
 
 	interruption error // why it left a closing instance; its result if no other has the endpoint
+	isKeyUnknown bool  // a node that no longer offers the service has reported that
 
 	attempt // the current or last one
 	hedging
@@ -48,7 +49,6 @@ type Call struct {
 	holding
 
 	busy           []zre.ID // instances that refused it since the last pause
-	divertedBy     []zre.ID // instances that refused it because their nodes shut down
 	tooSmall       []zre.ID // instances whose message size limit the request exceeds
 	backoff        time.Duration
 	denial         *Failure      // why the connected instances are not allowed to serve it
@@ -356,8 +356,7 @@ func (e *Engine) end(c *Call, err error) {
 
 // deniesRun reports whether err guarantees that the call has not run.
 func deniesRun(err error) bool {
-	isBusy := err == ErrBusy || err == errDiverted
-	return isBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
+	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
 // instanceExited records that no answer will come. Whether the call may have run is decided at the

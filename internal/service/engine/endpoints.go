@@ -20,8 +20,8 @@ const (
 	noEndpointText = "no such endpoint"
 	// notRunWord follows the code of a FAIL 404 that the engine sends without running a handler.
 	notRunWord = "not-run"
-	// probeKey is too short to be valid. An instance of any release checks the endpoint first and the
-	// key second, so a CALL with this key reveals whether the endpoint exists, and never runs.
+	// probeKey is too short to be valid. An instance checks the endpoint first and the key second, so a CALL
+	// with this key reveals whether the endpoint exists, and never runs. Only third-party instances omit notRunWord.
 	probeKey = "probe"
 
 	// endpointTimeout is how long a call keeps trying while all instances lack its endpoint. It
@@ -42,12 +42,8 @@ func isNoEndpoint(err error) bool {
 }
 
 // refuseMissing refuses a call of an endpoint that this node's instance lacks, and returns the reason.
-func (e *Engine) refuseMissing(name string, from zre.ID, id string) error {
-	if e.mayDivert(name, from, id) { // The shutdown may have closed it.
-		e.divert(from, id)
-		return ErrBusy
-	}
-	e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
+func (e *Engine) refuseMissing(from zre.ID, id, key string) error {
+	e.reply(from, "FAIL", noEndpointText, refusalWords(key, id, strconv.Itoa(CodeNoEndpoint), notRunWord)...)
 	return noEndpoint()
 }
 

@@ -15,8 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
-	"github.com/zyremesh/go-zyre/internal/service/served"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -80,7 +78,6 @@ func (l Limits) withDefaults() Limits {
 // Engine is the protocol state of one node, both as a caller and as an instance. It is not safe
 // for concurrent use.
 type Engine struct {
-	engineHooks
 	cfg        Config
 	key        curve.Key // key of this node
 	rng        *rand.Rand
@@ -102,8 +99,6 @@ type Engine struct {
 	lastPeer   *peer  // the result of the last lookup in peers, which the next one usually repeats
 	lastName   string // the name in the last incoming CALL
 
-	diverted map[incomingCall]bool // the calls that were sent to other instances; nil until the node shuts down
-
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
 
@@ -116,13 +111,6 @@ type Engine struct {
 	Dropped uint64
 }
 
-type (
-	engineHooks = enginehooks.Slot[enginehooks.Engine]
-	offerHooks  = enginehooks.Slot[enginehooks.Offer]
-	callHooks   = enginehooks.Slot[enginehooks.Call]
-	runHooks    = enginehooks.Slot[enginehooks.Run]
-)
-
 // peer is another node, or this one, as caller and as instance.
 type peer struct {
 	id       zre.ID
@@ -133,6 +121,9 @@ type peer struct {
 	credit   int64              // credit given for these calls
 	extra    int64              // bytes by which the credit of calls has grown
 	creditAt mono.Time          // when it last gave credit
+
+	isStopping  bool // see SetStopping
+	answersKeys bool // see SetAnswersKeys
 }
 
 // Effects lists the actions that the driver must perform after calling the engine.
@@ -148,7 +139,14 @@ type Effects struct {
 	// is still being sent, stop, and report it to Unsent.
 	Interrupt []*Call
 
-	Served []served.Call // incoming calls that have ended, for statistics
+	Served []Served // for statistics
+}
+
+// Served describes an incoming call that has ended.
+type Served struct {
+	Name    string    // the name that the caller sent, which need not be valid or offered
+	Arrived mono.Time // mono.Never if the call was refused on arrival
+	Err     error     // nil if the whole response was sent
 }
 
 // Owner is a *Call or an *Answer.
@@ -175,7 +173,6 @@ func New(cfg Config) *Engine {
 		affinities: keyAffinities{byKey: map[string]*list.Element{}},
 		timers:     newTimers(),
 	}
-	enginehooks.Of(e).Discovered = e.discovered
 	e.key = e.keyOf(cfg.ID)
 	e.Configure(cfg.Limits, cfg.Patient)
 	return e

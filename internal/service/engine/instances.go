@@ -29,7 +29,7 @@ type instance struct {
 	penalty penalty
 	lines
 
-	isStopping bool // it has diverted a call
+	isStopping bool // its node has announced its shutdown
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
@@ -45,6 +45,9 @@ func (e *Engine) Joined(id zre.ID, name string) {
 		return
 	}
 	in := &instance{service: s, id: id, key: e.keyOf(id)}
+	if p := e.knownPeer(id); p != nil {
+		in.isStopping = p.isStopping
+	}
 	s.byID[id] = in
 	s.instances = append(s.instances, in)
 	for el := s.waiting.Front(); el != nil; el = el.Next() {

@@ -4,24 +4,16 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/service/wire"
 )
 
 // A handler that is interrupted because its service closes has no result, as if its node had crashed. An
 // idempotent call then moves to another instance.
 
-// closingWord follows the code of a FAIL for an interrupted handler, and the ID in the BUSY of a node that shuts down.
+// closingWord follows the code of a FAIL for an interrupted handler.
 const closingWord = "closing"
 
 // serviceEnded reports that the engine has canceled a handler.
 var serviceEnded = &Failure{CodeFailed, naming.ErrServiceEnded.Error()}
-
-// wasInterrupted reports whether f, which m contains, was caused by the closing of the attempt's instance.
-func (c *Call) wasInterrupted(f *Failure, m *wire.Message) bool {
-	// Releases up to 0.7.0 send no closingWord. Their text alone proves nothing, because a handler may pass on
-	// the failure of a nested call.
-	return m.Word(2) == closingWord || (*f == *serviceEnded && c.instance.hasLeft())
-}
 
 // interrupted continues an attempt as if its instance had exited, if the call is idempotent and another
 // instance is known. Otherwise, the attempt fails with an error that matches naming.ErrInterrupted.

@@ -72,12 +72,9 @@ func (e *Engine) removeKey(r *Run) {
 	}
 }
 
-// slotOf returns the index in keys for a call, or "" if the call has no key.
-func (e *Engine) slotOf(o *Offer, name, key string, caller *peer) string {
-	switch {
-	case key == "":
-		return ""
-	case o.KeysPerMember && e.cfg.Rules != nil:
+// slotOf returns the index in keys for a call with a key.
+func (e *Engine) slotOf(perMember bool, name, key string, caller *peer) string {
+	if perMember && e.cfg.Rules != nil {
 		return name + " " + key + e.cfg.Rules.Scope(caller.key)
 	}
 	return name + " " + key

@@ -10,7 +10,6 @@ import (
 
 // Offer is one endpoint of a service that this node offers.
 type Offer struct {
-	offerHooks
 	Name string // service, or service.endpoint
 	Ref  any    // for the driver's use
 
@@ -31,8 +30,9 @@ type Offer struct {
 
 	rejectedCallers []zre.ID // up to two callers that found no free slot since the last check
 
-	diverting bool // it sends remote calls to other instances, because its node shuts down
-	sealed    bool // it is draining, but still serves nested calls
+	sealed     bool // it is draining, but still serves nested calls
+	isMarked   bool // MarkRuns was called
+	markedRuns int  // the handlers that were running then, and still are
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and a
@@ -50,7 +50,6 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	}
 	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0)}
 	o.timer.owner = o
-	e.setHooks(o)
 	e.offers[name] = o
 	return o
 }
@@ -92,7 +91,7 @@ func (e *Engine) offered(name string) bool {
 	return o != nil && !o.draining
 }
 
-// Drain withdraws an offer. Queued and newly arriving calls are refused, and running calls get 30 s
+// Drain withdraws an offer. Queued and new calls are refused unless their key is known, and running calls get 30 s
 // to finish unless Config.Patient is set. Effects.Drained reports when no call is left.
 func (e *Engine) Drain(now mono.Time, o *Offer) {
 	if o.draining && !o.sealed {
@@ -107,19 +106,14 @@ func (e *Engine) drain(now mono.Time, o *Offer) {
 		e.timers.set(&o.timer, now.Add(drainTimeout))
 	}
 	o.draining = true
-	e.redirectQueued(o)
-	e.checkDrained(o)
-}
-
-// redirectQueued refuses the queued calls that o would no longer accept.
-func (e *Engine) redirectQueued(o *Offer) {
 	for _, r := range slices.Clone(o.queue) {
 		for _, a := range slices.Clone(r.answers) {
-			if e.isClosedTo(o, a.peer.id, a.id) || e.diverts(o, a.peer.id, a.id) {
+			if e.isClosedTo(o, a.peer.id, a.id) {
 				e.redirect(a)
 			}
 		}
 	}
+	e.checkDrained(o)
 }
 
 // expired cancels handlers that are still running after the service has closed. Finished answers
@@ -194,5 +188,6 @@ func (e *Engine) dequeue(o *Offer, i int) *Run {
 func (e *Engine) start(r *Run) {
 	r.countRunning(1)
 	r.phase = running
+	r.isUnmarked = r.Offer.isMarked
 	e.fx.Begin = append(e.fx.Begin, r)
 }

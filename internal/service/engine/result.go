@@ -24,17 +24,14 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	} else if verb != "BUSY" { // An instance whose handlers hang is busy too.
 		c.instance.penalty = penalty{}
 	}
-	if e.missedEndpoint(now, c, verb, m) {
+	if e.missedKey(c, m) || e.missedEndpoint(now, c, verb, m) {
 		return
 	}
 	switch verb {
 	case "BUSY":
-		switch {
-		case c.pace.parts:
+		if c.pace.parts {
 			e.failAttempt(c, busyTooLate)
-		case m.Word(1) == closingWord:
-			e.wasDiverted(c)
-		default:
+		} else {
 			e.refused(c)
 		}
 	case "FAIL":
@@ -51,7 +48,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.affinities.forget(c.affinityKey())
 		}
-		if c.wasInterrupted(f, m) {
+		if m.Word(2) == closingWord {
 			e.interrupted(c, f)
 			return
 		}

@@ -46,9 +46,9 @@ func (e *Engine) refusal(key curve.Key, verb string, name string, body []byte) *
 	return nil
 }
 
-// admission returns why this node must not run a request of that caller, or nil.
-func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure {
-	if f := e.refusal(caller, naming.CallVerb, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
+// admission returns why this node must not run a request of that caller, or nil. o is nil if the name is not offered.
+func (e *Engine) admission(caller curve.Key, o *Offer, name string, body []byte) *Failure {
+	if f := e.refusal(caller, naming.CallVerb, name, body); f != nil || e.cfg.Rules == nil || o == nil {
 		return f
 	}
 	return e.refusal(e.key, naming.ServeVerb, name, body)
@@ -60,7 +60,7 @@ func (e *Engine) Admit(r *Run) *Failure {
 	if e.keyOf(r.Caller) != r.CallerKey {
 		return Busy // The caller has left, and the handler would mistake another peer for it.
 	}
-	return e.admission(r.CallerKey, r.Name, r.Body)
+	return e.admission(r.CallerKey, r.Offer, r.Name, r.Body)
 }
 
 // RulesChanged applies new rules to the calls that wait, here and for this node. A handler that
@@ -83,9 +83,9 @@ func (e *Engine) RulesChanged() {
 
 // recheckPermission refuses the calls of a waiting run that the rules do not allow.
 func (e *Engine) recheckPermission(r *Run) {
-	isOrphan := e.admission(r.CallerKey, r.Name, r.Body) != nil
+	isOrphan := e.admission(r.CallerKey, r.Offer, r.Name, r.Body) != nil
 	for _, a := range slices.Clone(r.answers) {
-		if f := e.admission(a.peer.key, r.Name, r.Body); f != nil {
+		if f := e.admission(a.peer.key, r.Offer, r.Name, r.Body); f != nil {
 			e.giveUp(a, f)
 		} else if isOrphan { // It reused the key of a denied call, and must retry on its own behalf.
 			e.redirect(a)

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/service/served"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -17,7 +16,6 @@ import (
 // Run is one execution of a handler. It has one answer to send or, with a key, one for
 // each call under that key.
 type Run struct {
-	runHooks
 	Offer  *Offer
 	Name   string // the name that was called
 	Caller zre.ID // the first caller
@@ -26,6 +24,8 @@ type Run struct {
 	Ref    any    // for the driver's use
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
+	// WasInterrupted means that the handler has failed because its service or node is closing. Set it before Finish.
+	WasInterrupted bool
 
 	origin     fairshare.Owner // the key or address whose share of the limits the run uses
 	size       int64           // bytes of Body, which is released when the handler returns
@@ -34,6 +34,7 @@ type Run struct {
 	deadline   mono.Time
 	phase      runPhase
 	canceled   bool
+	isUnmarked bool               // it began after Offer.MarkRuns
 	streamed   bool               // a piece of the answer has been passed on
 	holdsSlot  bool               // occupies its slot until its response is sent
 	sum        *[sha256.Size]byte // digest of Body; nil without a key
@@ -67,7 +68,7 @@ func (r *Run) Deadline() mono.Time { return r.deadline }
 // called handles a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	if refusal := e.accept(now, from, m); refusal != nil {
-		e.fx.Served = append(e.fx.Served, served.Call{Name: m.Word(1), Arrived: mono.Never, Err: refusal})
+		e.fx.Served = append(e.fx.Served, Served{Name: m.Word(1), Arrived: mono.Never, Err: refusal})
 	}
 }
 
@@ -97,7 +98,12 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	if p.answers[id] != nil {
 		return nil // it is already running
 	}
-	if f := e.admission(p.key, name, m.Body); f != nil {
+	key, _ := m.Line("key")
+	r := e.knownRun(o, name, key, p)
+	if o == nil && r != nil {
+		o = r.Offer
+	}
+	if f := e.admission(p.key, o, name, m.Body); f != nil {
 		return e.refuse(from, id, f)
 	}
 	if o != nil && o.running >= o.parallel {
@@ -105,36 +111,42 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	}
 	switch {
 	case o == nil && e.offersAny(service):
-		return e.refuseMissing(name, from, id)
+		return e.refuseMissing(from, id, key)
 	case o == nil:
-		e.reply(from, "BUSY", "", id)
+		e.reply(from, "BUSY", "", refusalWords(key, id)...)
 		return ErrNoInstance
-	case e.isClosedTo(o, from, id) || !o.hasSlotFor(p):
-		e.sendBusy(o, from, id)
+	case r == nil && e.isClosedTo(o, from, id):
+		e.reply(from, "BUSY", "", refusalWords(key, id)...)
+		return ErrBusy
+	case !o.hasSlotFor(p):
+		e.reply(from, "BUSY", "", id)
 		return ErrBusy
 	case len(m.Body) > e.cfg.Limits.Message:
 		return e.refuse(from, id, &Failure{CodeTooLarge, "the request is too large"})
 	}
-	key, _ := m.Line("key")
 	hasKeyLength := len(key) >= 16 && len(key) <= 128
 	if key != "" && !hasKeyLength {
 		return e.refuse(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
 	}
 	size := int64(len(m.Body))
 	mayStart := e.mayStart(o, p.origin, size)
-	r := e.keys[e.slotOf(o, name, key, p)]
 	if r == nil {
 		hasRoom := mayStart || e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
-		if !hasRoom || e.diverts(o, from, id) {
-			e.sendBusy(o, from, id)
+		if !hasRoom {
+			e.reply(from, "BUSY", "", id)
 			return ErrBusy
 		}
 		r = e.newRun(o, name, p, key, m)
 	} else if *r.sum != sha256.Sum256(m.Body) {
 		return e.refuse(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
 	}
-	a := e.newAnswer(now, p, id, r, m)
-	if key == "" {
+	e.addCall(r, e.newAnswer(now, p, id, r, m), mayStart)
+	return nil
+}
+
+// addCall gives a run a new answer to send, and starts or queues the run if that is its first.
+func (e *Engine) addCall(r *Run, a *Answer, mayStart bool) {
+	if r.Key == "" {
 		r.deadline = a.deadline
 	}
 	switch {
@@ -147,10 +159,9 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	case r.phase == waiting && len(r.answers) == 1 && mayStart:
 		e.start(r)
 	case r.phase == waiting && len(r.answers) == 1:
-		o.queue = append(o.queue, r)
+		r.Offer.queue = append(r.Offer.queue, r)
 		e.waitingBytes.Add(r.origin, r.size)
 	}
-	return nil
 }
 
 func (e *Engine) offersAny(service string) bool {
@@ -177,7 +188,7 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 	if key != "" {
 		r.sum = new(sha256.Sum256(m.Body))
 		r.timer.owner = r
-		r.slot = e.slotOf(o, name, key, from)
+		r.slot = e.slotOf(o.KeysPerMember, name, key, from)
 		e.keys[r.slot] = r
 	}
 	return r
@@ -279,6 +290,9 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 func (e *Engine) releaseSlot(r *Run) {
 	r.holdsSlot = false
 	r.countRunning(-1)
+	if r.Offer.isMarked && !r.isUnmarked {
+		r.Offer.markedRuns--
+	}
 	if !r.Offer.draining || r.Offer.sealed {
 		e.begin(r.Offer)
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/service/enginehooks"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
@@ -71,7 +70,7 @@ func (s *script) presence(verb string, a *enginetest.Line) bool {
 		s.e.Joined(a.Node(), a.Word())
 	case "appears": // like joins, with a slow start
 		peer, name := a.Node(), a.Word()
-		enginehooks.Of(s.e).Discovered(s.now, name)
+		s.e.Discovered(s.now, name)
 		s.e.Joined(peer, name)
 	case "leaves":
 		s.e.Left(a.Node(), a.Word())
@@ -79,6 +78,10 @@ func (s *script) presence(verb string, a *enginetest.Line) bool {
 		s.e.Exited(s.now, a.Node())
 	case "silent", "recovers":
 		s.e.SetSilent(a.Node(), verb == "silent")
+	case "stops":
+		s.e.SetStopping(a.Node(), true)
+	case "answers-keys", "drops-keys":
+		s.e.SetAnswersKeys(a.Node(), verb == "answers-keys")
 	case "stop":
 		s.e.Stop()
 	case "idle":
@@ -97,10 +100,10 @@ func (s *script) instance(verb string, a *enginetest.Line) bool {
 		s.offers[name] = s.e.Serve(name, a.Number(), a.Number())
 	case "drain":
 		s.e.Drain(s.now, s.offers[a.Word()])
-	case "divert":
-		enginehooks.Of(s.offers[a.Word()]).Divert()
 	case "seal":
-		enginehooks.Of(s.offers[a.Word()]).Seal(s.now)
+		s.e.Seal(s.now, s.offers[a.Word()])
+	case "has-keys":
+		s.line("%v", s.e.HasKeys(a.Word()))
 	case "served":
 		for _, call := range s.served {
 			s.line("%s", call)

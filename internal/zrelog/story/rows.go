@@ -236,6 +236,9 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 	if strings.HasPrefix(c.Group, naming.ChatGroup) {
 		return // Every chat is in this group; its rooms are more informative.
 	}
+	if c.Group == naming.StoppingGroup || c.Group == naming.KeysGroup {
+		return // The groups of the services show that they end.
+	}
 	switch c.Event {
 	case zrelog.Join:
 		about.join(c.Group)

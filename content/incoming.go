@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 const (
@@ -49,7 +48,7 @@ type incomingFile struct {
 
 	isSuperseded atomic.Bool // another sender has published the name since
 
-	trustsChunks bool // see hooks.PiecesGet
+	trustsChunks bool // see pieces.Job.TrustsChunks
 	hasOld       bool // an old version was opened; set before started is closed
 
 	get          *pieces.Get  // set before started is closed; nil after an error
@@ -156,8 +155,10 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		return err
 	}
 	want.SHA256 = a.id
+	publisher, _ := a.in.rights.c.node.Peer(a.in.rights.peer.ID) // It may have left.
 	get := host.Get(pieces.Job{
 		Name: a.name, Want: want, Digest: a.digest, Part: part, Progress: a.reportProgress,
+		TrustsChunks: a.trustsChunks, IsPrivate: a.in.isPrivate, RoundTrip: publisher.RTT,
 		Old: func() (filemq.Content, error) {
 			old, err := a.in.openOld(a.ctx, a.name)
 			a.hasOld = err == nil
@@ -171,10 +172,6 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 			return err
 		},
 	})
-	hooks.Of(get).TrustsChunks = a.trustsChunks
-	hooks.Of(get).IsPrivate = a.in.isPrivate
-	publisher, _ := a.in.rights.c.node.Peer(a.in.rights.peer.ID) // It may have left.
-	hooks.Of(get).RoundTrip = publisher.RTT
 	if err = get.Ask(a.ctx, from); err == nil {
 		a.get = get
 		close(a.started)

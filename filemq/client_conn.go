@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
@@ -53,7 +52,7 @@ func (ln *clientConn) finishDial(ctx context.Context) {
 	default:
 		ln.conn = conn
 		c.work.Add(1)
-		if verdict.Of(c.client).LowPower {
+		if c.client.Options.LowPower {
 			tunnel.DelayKeepAlives(conn)
 		}
 		conn.Start(ln)

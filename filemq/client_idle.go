@@ -19,7 +19,7 @@ func (c *Client) awaitIdle(ctx context.Context, idle, limit time.Duration) idlew
 	if limit > 0 {
 		watch.Limit(c.clock.Now(), limit)
 	}
-	idlewatch.Set(c.client, watch)
+	c.client.Watch = watch
 	c.idleDecided = decided
 	c.step(&engine.Tick{})
 	c.unlock()
@@ -39,7 +39,7 @@ func (c *Client) awaitIdle(ctx context.Context, idle, limit time.Duration) idlew
 
 // wakeIfDecided wakes awaitIdle once its watch has a result. The caller must hold mu.
 func (c *Client) wakeIfDecided() {
-	if c.idleDecided != nil && idlewatch.Of(c.client).Result() != idlewatch.Pending {
+	if c.idleDecided != nil && c.client.Watch.Result() != idlewatch.Pending {
 		close(c.idleDecided)
 		c.idleDecided = nil
 	}

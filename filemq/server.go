@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/files/sendgate"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -36,8 +35,8 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}, mounts: make([]mountState, len(cfg.Mounts))}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
-	*verdict.Of(s.server) = hooks.Of(&cfg).Results
-	verdict.Of(s.server).IsReceiving = s.isReceiving
+	s.server.Options = hooks.Of(&cfg).Results
+	s.server.Options.IsReceiving = s.isReceiving
 	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe
@@ -89,10 +88,9 @@ func (s *Server) restrict(next sendgate.Gate) {
 	s.mu.Lock()
 	defer s.unlock()
 	if !s.stopped {
-		gate := sendgate.Of(s.server)
-		*gate = next
+		s.server.Gate = next
 		s.step(&engine.Tick{})
-		gate.Only = nil
+		s.server.Gate.Only = nil
 	}
 }
 

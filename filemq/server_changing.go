@@ -5,7 +5,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -46,5 +45,5 @@ func (s *Server) setChanging(mount int, status hooks.StoreStatus) {
 		}
 	}
 	slices.Sort(paths)
-	verdict.Of(s.server).Changing = paths
+	s.server.Options.Changing = paths
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
@@ -36,7 +35,7 @@ func (s *Server) accept(conn *link.Conn) {
 	ln.packer = s.codec.Packer(conn.Local(), conn.Remote())
 	s.conns[ln.link] = ln
 	s.work.Add(1)
-	if verdict.Of(s.server).LowPower {
+	if s.server.Options.LowPower {
 		tunnel.DelayKeepAlives(conn)
 	}
 	conn.Start(ln)

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 )
 
 // A server does not publish a file that keeps changing, so being idle does not mean that it has sent
@@ -60,7 +59,7 @@ func (c *Client) receiveChanging(m *wire.Msg, fx *Effects) bool {
 }
 
 func (c *Client) setChanging(paths []string) {
-	if report := verdict.Of(c).OnChanging; report != nil {
+	if report := c.Options.OnChanging; report != nil {
 		report(paths)
 	}
 }

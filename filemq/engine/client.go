@@ -5,13 +5,17 @@ import (
 	"math/rand/v2"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
+	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // Client is the state of one client. See the package comment.
 type Client struct {
-	idleSlot //nolint:unused // package idlewatch reaches it through a promoted method
-	verdictSlot
+	// Options and Watch are for package filemq, which may change them between inputs. Other drivers leave them zero.
+	Options verdict.Options
+	Watch   *idlewatch.Watch // nil unless the client exits once it has everything
+
 	cfg     ClientConfig
 	rng     *rand.Rand
 	stopped bool

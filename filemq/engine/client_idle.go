@@ -5,12 +5,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
-
-// idleSlot holds the watch of a client that exits once it has everything. Most clients have none.
-type idleSlot = idlewatch.Slot //nolint:unused // see Client
 
 // sendHeartbeat sends HUGZ.
 func (c *Client) sendHeartbeat(now mono.Time, fx *Effects) {
@@ -21,7 +17,7 @@ func (c *Client) sendHeartbeat(now mono.Time, fx *Effects) {
 // beginDormancy slows the heartbeats of a low-power client, unless it is waiting for something.
 func (c *Client) beginDormancy(now mono.Time) {
 	isWaiting := c.incoming != nil || c.server.unanswered > 0 || !c.isSettled()
-	if verdict.Of(c).LowPower && !isWaiting {
+	if c.Options.LowPower && !isWaiting {
 		c.server.isDormant = true
 		c.wake(now) // that tick cancels the usual timers
 	}
@@ -38,7 +34,7 @@ func (c *Client) endDormancy(now mono.Time) {
 
 // noteForWatch reports a message of the server to the watch.
 func (c *Client) noteForWatch(now mono.Time, m *wire.Msg) {
-	w := idlewatch.Of(c)
+	w := c.Watch
 	if w == nil {
 		return
 	}
@@ -61,7 +57,7 @@ func (c *Client) noteForWatch(now mono.Time, m *wire.Msg) {
 
 // stepWatch advances the watch, and asks its questions.
 func (c *Client) stepWatch(now mono.Time, busy bool, fx *Effects) {
-	w := idlewatch.Of(c)
+	w := c.Watch
 	if w == nil {
 		return
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -38,7 +37,7 @@ type storedBatch struct {
 func (c *Client) resultRequestOf(m *wire.Msg) resultRequest {
 	value, _ := m.Headers.Get(headerResult)
 	number, err := strconv.ParseUint(short(value), 10, 64)
-	if err != nil || !verdict.Of(c).Reports {
+	if err != nil || !c.Options.Reports {
 		return resultRequest{}
 	}
 	return resultRequest{c.server.link, number}

@@ -84,13 +84,13 @@ func (c *Client) subscribeMsg(w *subscription, in *Prepared) wire.Msg {
 	if c.cfg.Zstd {
 		m.Options.Add(optionZstd, "1")
 	}
-	if verdict.Of(&c.verdictSlot).Reports {
+	if c.Options.Reports {
 		m.Options.Add(optionResults, "1")
 	}
-	if verdict.Of(c).Archive {
+	if c.Options.Archive {
 		m.Options.Add(optionArchive, "1")
 	}
-	if verdict.Of(c).OnChanging != nil {
+	if c.Options.OnChanging != nil {
 		m.Options.Add(optionChanging, "1")
 	}
 	w.moveList(&m, in, min(c.cfg.Limits.CacheBytes, maxListBytes))

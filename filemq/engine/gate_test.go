@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 )
 
 func TestAClientThatIsNotServedIsNeverBehind(t *testing.T) {
@@ -12,7 +11,7 @@ func TestAClientThatIsNotServedIsNeverBehind(t *testing.T) {
 	for _, name := range []string{"served", "outsider"} {
 		s.clients = append(s.clients, &client{clientName: name, ready: true, greeting: true})
 	}
-	sendgate.Of(s).MaySend = func(client string, _ curve.Key, _, _ string) bool { return client == "served" }
+	s.Gate.MaySend = func(client string, _ curve.Key, _, _ string) bool { return client == "served" }
 	if st := s.Stats(); st.Clients != 2 || st.Behind != 1 {
 		t.Errorf("%d of %d clients are behind, want 1 of 2", st.Behind, st.Clients)
 	}

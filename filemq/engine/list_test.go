@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -99,11 +98,11 @@ func TestAClientLearnsWhichFilesAreHeldBack(t *testing.T) {
 	} {
 		var calls [][]string
 		c, s := NewClient(ClientConfig{}), NewServer(ServerConfig{})
-		verdict.Of(c).OnChanging = func(paths []string) { calls = append(calls, paths) }
+		c.Options.OnChanging = func(paths []string) { calls = append(calls, paths) }
 		fx := subscribeTo(t, c, s, path, Prepared{})
 		all := []string{"/a-1", "/a/1", "/a/2", "/b", "/c", "/d"}
 		for _, changing := range [][]string{all, all, nil} {
-			verdict.Of(s).Changing = changing
+			s.Options.Changing = changing
 			c.sendHeartbeat(0, fx)
 			exchange(c, s, fx)
 		}
@@ -113,7 +112,7 @@ func TestAClientLearnsWhichFilesAreHeldBack(t *testing.T) {
 
 func TestOtherClientsAreNotToldOfHeldBackFiles(t *testing.T) {
 	s := NewServer(ServerConfig{})
-	verdict.Of(s).Changing = []string{"/a"}
+	s.Options.Changing = []string{"/a"}
 	fx := connectAs(s, 1, honestKey, subscriptionWithCache("/", 0), wire.Msg{Kind: wire.HUGZ})
 	check.Equal(t, "answers to three requests", len(fx.Sends), 3)
 }

@@ -6,13 +6,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 )
 
 // An early announcement would let a client download the pieces of a withheld file.
 func TestAWithheldFileIsNotAnnouncedEarly(t *testing.T) {
 	s := NewServer(ServerConfig{Pieces: 7000, PiecesFrom: 100})
-	sendgate.Of(s).MaySend = func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }
+	s.Gate.MaySend = func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }
 	subscription := subscriptionWithCache("/", 0)
 	subscription.Options.Add(optionPieces, piecesEarly)
 	connectAs(s, 1, honestKey, subscription)
@@ -27,7 +26,7 @@ func TestAWithheldFileIsNotAnnouncedEarly(t *testing.T) {
 func TestATickResumesOnlyTheNamedClients(t *testing.T) {
 	s := NewServer(ServerConfig{})
 	var asked []string
-	gate := sendgate.Of(s)
+	gate := &s.Gate
 	gate.MaySend = func(client string, _ curve.Key, _, _ string) bool {
 		asked = append(asked, client)
 		return false

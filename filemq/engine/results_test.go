@@ -14,7 +14,7 @@ import (
 // committingClient returns a client that is committing the empty files /a, /b and /c, with the serials 1 to 3.
 func committingClient(isAsked bool) *Client {
 	c := NewClient(ClientConfig{})
-	verdict.Of(c).Reports = true
+	c.Options.Reports = true
 	c.server = server{state: open, link: 1, flow: newFlowControl(c.cfg.Limits.Window)}
 	c.subs = []*subscription{{path: "/", repairAt: mono.Never}}
 	for i, path := range []string{"/a", "/b", "/c"} {
@@ -38,7 +38,7 @@ func TestAStoppedClientReportsItsLastFilesInOneBatch(t *testing.T) {
 	records, _ := fx.Sends[0].Msg.Options.Get(optionStored)
 	for length := range len(records) + 1 { // A truncated record is ignored.
 		s, got := NewServer(ServerConfig{}), ""
-		verdict.Of(s).Observe = func(f verdict.Fact) { got += fmt.Sprint(f.Path, f.Revision) }
+		s.Options.Observe = func(f verdict.Fact) { got += fmt.Sprint(f.Path, f.Revision) }
 		s.readStored(new(client), records[:length])
 		check.Equal(t, "the facts", got, "/a7/b8/c9"[:length/(storedRecordBytes+2)*3])
 	}

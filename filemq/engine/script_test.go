@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -84,7 +83,7 @@ func (s *script) do(l *enginetest.Line) string {
 	case l.Accept("client"):
 		isLowPower := l.Accept("lowpower")
 		c := NewClient(clientConfig(l))
-		verdict.Of(c).LowPower = isLowPower
+		c.Options.LowPower = isLowPower
 		s.m = c
 		c.Start(s.now, &s.fx)
 		return s.effects("")
@@ -120,10 +119,10 @@ func (s *script) act(l *enginetest.Line) string {
 			return "error: " + err.Error()
 		}
 	case l.Accept("watch"):
-		idlewatch.Set(s.m.(*Client), idlewatch.New(s.now, l.Duration()))
+		s.m.(*Client).Watch = idlewatch.New(s.now, l.Duration())
 		s.m.Step(s.now, &Tick{}, &s.fx)
 	case l.Accept("watched"):
-		return [...]string{"pending", "complete", "unconfirmed", "interrupted"}[idlewatch.Of(s.m.(*Client)).Result()]
+		return [...]string{"pending", "complete", "unconfirmed", "interrupted"}[s.m.(*Client).Watch.Result()]
 	case l.Accept("hugz"):
 		s.readHugz(parseLink(l), l.Number())
 	default:

@@ -13,8 +13,10 @@ import (
 
 // Server is the state of one server. See the package comment.
 type Server struct {
-	sendGate
-	verdictSlot
+	// Options and Gate are for package filemq, which may change them between inputs. Other drivers leave them zero.
+	Options verdict.Options
+	Gate    sendgate.Gate
+
 	cfg     ServerConfig
 	tree    tree
 	reading []Entry   // files that are being hashed
@@ -23,8 +25,6 @@ type Server struct {
 	stats   ServerStats
 	shares  serverShares
 }
-
-type sendGate = sendgate.Slot
 
 // ServerStats contains a server's cumulative counters and current state.
 type ServerStats struct {
@@ -44,7 +44,7 @@ type ServerStats struct {
 // NewServer returns a server that publishes nothing yet.
 func NewServer(cfg ServerConfig) *Server {
 	s := &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}, dirs: map[string]*file{}}, next: mono.Never}
-	s.tree.options = verdict.Of(&s.verdictSlot)
+	s.tree.options = &s.Options
 	return s
 }
 
@@ -116,7 +116,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 	case *Early:
 		s.early(in, fx)
 	case *Tick:
-		only := sendgate.Of(&s.sendGate).Only
+		only := s.Gate.Only
 		for _, c := range s.clients {
 			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
 			if isMeant && slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld }) {
@@ -130,7 +130,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 }
 
 func (s *Server) withholds(c *client, e *Entry) bool {
-	maySend := sendgate.Of(&s.sendGate).MaySend
+	maySend := s.Gate.MaySend
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 
@@ -139,12 +139,12 @@ func (s *Server) withholdsFrom(now mono.Time, c *client, sub *sub, f *file) bool
 	if !sub.has(now, f) {
 		return s.withholds(c, &f.entry)
 	}
-	maySend := sendgate.Of(&s.sendGate).MaySendModes
+	maySend := s.Gate.MaySendModes
 	return maySend != nil && c.getsChmod(&f.entry) && !f.entry.Deleted && !maySend(c.clientName, c.key, f.entry.Path, f.entry.SHA256.String())
 }
 
 func (s *Server) isCurrent(c *client, e *Entry) bool {
-	ask := sendgate.Of(&s.sendGate).IsCurrent
+	ask := s.Gate.IsCurrent
 	return ask != nil && ask(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 

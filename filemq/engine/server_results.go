@@ -13,8 +13,6 @@ import (
 // "result" to each file, with a number for its version. The client returns these numbers in X-STORED, and
 // adds the cause to its reports of failures. The server passes all this on as facts: see package verdict.
 
-type verdictSlot = verdict.Slot
-
 func (s *Server) isObserved() bool { return s.tree.options.Observe != nil }
 
 // observe passes on a fact about a client.

@@ -133,23 +133,6 @@ type FileServer struct {
 	Restrict func(sendgate.Gate)
 }
 
-// PiecesConfig contains the hooks of a pieces.Config.
-type PiecesConfig struct {
-	// IsLeaf keeps the host from offering the files that it downloads to other receivers.
-	IsLeaf bool
-}
-
-// PiecesGet contains the hooks of a pieces.Get. Set them before Ask.
-type PiecesGet struct {
-	// TrustsChunks leaves it to Job.Commit to verify what is copied from Job.Old. If that finds the
-	// wrong content, the caller must repeat the download without it.
-	TrustsChunks bool
-	// IsPrivate keeps other peers from downloading what has arrived, and from being redirected to this host.
-	IsPrivate bool
-	// RoundTrip is the round-trip time to the publisher before the download, or 0 if it is unknown.
-	RoundTrip time.Duration
-}
-
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again

@@ -9,8 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -142,7 +140,7 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 		return g.compare(ctx, s.holder, announced)
 	}
 	isResumed := len(g.job.Part.Have()) > 0
-	mustVerify := isResumed || !hooks.Of(g).TrustsChunks
+	mustVerify := isResumed || !g.job.TrustsChunks
 	sums, err := g.reuseOld(ctx, s, mustVerify || s.hasPeers())
 	if err != nil {
 		return err
@@ -164,7 +162,7 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 		return err
 	}
 	g.bytes = g.resumedBytes
-	if !hooks.Of(g).IsPrivate {
+	if !g.job.IsPrivate {
 		for ok := false; !ok; {
 			g.file = g.h.file(fileID{g.job.Name, g.job.Want.SHA256})
 			g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
@@ -175,7 +173,7 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 		seed = virtual.Seed(g.h.cfg.Network, "pieces")
 	}
 	fetch := swarm.NewFetch(g.have, seed)
-	*pieceorder.IsDistant(fetch) = hooks.Of(g).RoundTrip >= pieceorder.DistantFrom
+	fetch.IsDistant = g.job.RoundTrip >= swarm.DistantFrom
 	g.mu.Lock()
 	g.fetch = fetch
 	g.sums = sums

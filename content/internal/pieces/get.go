@@ -10,7 +10,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
@@ -64,6 +63,13 @@ type Job struct {
 	// Old opens another version of the file. Ranges that it shares with the new version are copied
 	// from it instead of being downloaded. If Old is nil or fails, the whole file is downloaded.
 	Old func() (filemq.Content, error)
+	// TrustsChunks leaves it to Commit to verify what is copied from Old. If that finds the wrong
+	// content, the caller must repeat the download without it.
+	TrustsChunks bool
+	// IsPrivate keeps other peers from downloading what has arrived, and from being redirected to this host.
+	IsPrivate bool
+	// RoundTrip is the round-trip time to the publisher before the download, or 0 if it is unknown.
+	RoundTrip time.Duration
 	// Progress is called with the number of bytes that have arrived, by one goroutine at
 	// a time.
 	Progress func(received int64)
@@ -73,7 +79,6 @@ type Job struct {
 
 // Get is a download in progress. Call Ask before Run.
 type Get struct {
-	getHooks
 	h      *Host
 	job    Job
 	layout swarm.Layout
@@ -108,8 +113,6 @@ type Get struct {
 	gaps            map[int][]deltaRange // guarded by mu; ranges initially missing from partly present pieces
 }
 
-type getHooks = hooks.Slot[hooks.PiecesGet]
-
 // Get prepares the download of a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {
 	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}, partialBytes: map[int]int64{}}
@@ -130,7 +133,7 @@ func (g *Get) Had() int64 {
 // holderPort returns the port to announce in a WANT. A leaf or a private download announces none, so that
 // no source redirects other receivers to it.
 func (g *Get) holderPort() uint16 {
-	if hooks.Of(&g.h.cfg).IsLeaf || hooks.Of(g).IsPrivate {
+	if g.h.cfg.IsLeaf || g.job.IsPrivate {
 		return 0
 	}
 	return g.h.Port()

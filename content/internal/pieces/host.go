@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/files/packing"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -35,11 +34,9 @@ type Config struct {
 	// Logger logs files that cannot be served, and peers that violate the protocol. It must not be
 	// nil.
 	Logger *slog.Logger
-
-	configHooks
+	// IsLeaf keeps the host from offering the files that it downloads to other receivers.
+	IsLeaf bool
 }
-
-type configHooks = hooks.Slot[hooks.PiecesConfig]
 
 // Host serves file pieces to other peers. It is safe for concurrent use.
 type Host struct {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -74,9 +73,9 @@ func TestLeavesAndPrivateDownloadsAnnounceNoPort(t *testing.T) {
 	_, e := newPeer(t, true).publish(1)
 	for _, tt := range []struct{ isLeaf, isPrivate, announces bool }{{announces: true}, {isLeaf: true}, {isPrivate: true}} {
 		bob := newPeer(t, false)
-		hooks.Of(&bob.cfg).IsLeaf = tt.isLeaf
+		bob.cfg.IsLeaf = tt.isLeaf
 		g := bob.get(e, nil)
-		hooks.Of(g.Get).IsPrivate = tt.isPrivate
+		g.job.IsPrivate = tt.isPrivate
 		if port := g.holderPort(); (port != 0) != tt.announces {
 			t.Errorf("%+v: the port is %d", tt, port)
 		}

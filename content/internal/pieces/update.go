@@ -17,7 +17,7 @@ import (
 // chunk list nor on the old version staying unchanged.
 //
 // That costs each end another pass over the file, so a caller that can repeat a download leaves it out
-// at first, and relies on the digest of the whole file: see hooks.PiecesGet.
+// at first, and relies on the digest of the whole file: see Job.TrustsChunks.
 
 // updatesIdentity is the ZMTP identity of a peer that supports RANGES, CUT, CHUNKS and PACKED.
 // Earlier releases send no identity, and ignore their peer's.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -136,7 +135,7 @@ func TestTrustedChunksNeedNoPieceDigestsUnlessResumed(t *testing.T) {
 		alice, bob := newPeer(t, true), newPeer(t, false)
 		data, e := alice.publish(4)
 		g := bob.update(e, slices.Concat(data[:300_000], data[301_000:]), nil)
-		hooks.Of(g.Get).TrustsChunks = true
+		g.job.TrustsChunks = true
 		if isResumed {
 			check.Must(g.job.Part.WriteAt([]byte("damaged"), 0))
 		}

@@ -3,7 +3,6 @@ package swarm
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -50,7 +49,7 @@ func (f *Fetch) window(s *source) int {
 // this receiver.
 func (f *Fetch) sharedWindow(s *source) int {
 	least := minShared
-	if *pieceorder.IsDistant(&f.orderSlot) {
+	if f.IsDistant {
 		least = Pending
 	}
 	// Bytes are counted sooner, but in a delta update, a piece may need only a few of them.

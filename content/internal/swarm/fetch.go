@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -18,17 +17,15 @@ const (
 	minShared = 3
 	maxShared = 16
 	// maxPending is the window of a sole source that has delivered a thousand pieces, so that
-	// neither end stalls when the other pauses. Earlier releases reject more than 48.
+	// neither end stalls when the other pauses. A source rejects more than 8*Pending.
 	maxPending = 32
 	// windowRoundTrips is how many round trips at the peak throughput a window covers. It is this
 	// large because the peak is updated slowly, and a small window itself keeps it low.
 	windowRoundTrips = 8
 	// shuffledPieces is the number of consecutive pieces that are requested in a random order.
 	shuffledPieces = 8
-	// Window is the number of outstanding requests in earlier releases.
-	//
-	// Deprecated: use Pending.
-	Window = 6
+	// DistantFrom is the round-trip time from which a publisher counts as distant: see Fetch.IsDistant.
+	DistantFrom = 50 * time.Millisecond
 	// refill is the number of requested pieces that must arrive before more are requested, in a
 	// window of Pending. A separate message for each piece would cost both ends more system calls.
 	refill = 3
@@ -52,7 +49,10 @@ const (
 
 // Fetch is the state of one download.
 type Fetch struct {
-	orderSlot
+	// IsDistant makes the Fetch request its pieces in a random order, and more of them at a time. With a common
+	// order and slow redirects, one receiver would stay ahead, and forward every piece. Set it before the first
+	// publisher is added.
+	IsDistant bool
 
 	pieces        []piece
 	order         []int // the missing pieces, in the order in which publishers are asked for them
@@ -175,8 +175,6 @@ func (f *Fetch) shuffle(list []int) {
 	f.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
 }
 
-type orderSlot = pieceorder.Slot
-
 // Left returns the number of missing pieces.
 func (f *Fetch) Left() int { return f.left }
 
@@ -188,7 +186,7 @@ func (f *Fetch) Next() mono.Time { return f.next }
 
 // Publisher adds a connected publisher, which has all pieces, and returns its number.
 func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
-	if *pieceorder.IsDistant(&f.orderSlot) && f.rng != nil {
+	if f.IsDistant && f.rng != nil {
 		f.shuffle(f.order)
 	}
 	f.sources = append(f.sources, source{

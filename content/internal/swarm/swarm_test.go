@@ -175,7 +175,7 @@ func TestSingleReceiverGrowsItsWindow(t *testing.T) {
 	}
 }
 
-// Publishers of the last release close a connection with more than 8*Window requests.
+// A publisher closes a connection with more than 8*Pending requests.
 func TestALongTransferAsksForMorePiecesInFewerMessages(t *testing.T) {
 	f := NewFetch(make([]bool, 3000), 0)
 	var fx Effects
@@ -188,7 +188,7 @@ func TestALongTransferAsksForMorePiecesInFewerMessages(t *testing.T) {
 			refills++
 		}
 	}
-	if most <= Pending || most > 8*Window || refills > 100 {
+	if most <= Pending || most > maxPending || refills > 100 {
 		t.Errorf("up to %d pieces are requested, and the last 1000 in %d steps", most, refills)
 	}
 }

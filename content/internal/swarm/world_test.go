@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
@@ -80,7 +79,7 @@ func (w *world) join(after time.Duration) *peer {
 	}
 	seed := w.rng.Uint64()
 	p.fetch = NewFetch(there, seed)
-	*pieceorder.IsDistant(p.fetch) = 4*w.delay >= pieceorder.DistantFrom
+	p.fetch.IsDistant = 4*w.delay >= DistantFrom
 	w.After(after, func() {
 		c := w.connect(p, w.peers[0], 0)
 		others := w.introduce(c)

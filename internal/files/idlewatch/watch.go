@@ -188,15 +188,3 @@ func (w *Watch) deadline(c Client) (mono.Time, Result) {
 	// A period that has begun in time may finish.
 	return max(giveUpAt, q.start.Add(w.idle).Add(Patience)), Unconfirmed
 }
-
-// Slot holds the Watch of the engine that embeds it. It works like package hooks, which a pure package
-// cannot import.
-type Slot struct{ watch *Watch }
-
-func (s *Slot) slot() *Slot { return s }
-
-// Set makes an engine drive w from its next input on.
-func Set(engine interface{ slot() *Slot }, w *Watch) { engine.slot().watch = w }
-
-// Of returns the Watch of an engine, or nil.
-func Of(engine interface{ slot() *Slot }) *Watch { return engine.slot().watch }

@@ -1,5 +1,5 @@
-// Package sendgate lets package filemq restrict a server engine without a public API. It works like
-// package hooks, which a pure package cannot import.
+// Package sendgate declares the functions that decide which files a FILEMQ server sends to each client. They are
+// not in filemq/engine, because package hooks refers to them, and every program links that.
 package sendgate
 
 import "github.com/zyremesh/go-zyre/curve"
@@ -18,11 +18,3 @@ type Gate struct {
 	IsCurrent Func
 	Only      []string // if not empty, a Tick resumes only the clients with these names
 }
-
-// Slot holds the Gate of the engine that embeds it.
-type Slot struct{ value Gate }
-
-func (s *Slot) gate() *Gate { return &s.value }
-
-// Of returns the Gate of an engine.
-func Of(engine interface{ gate() *Gate }) *Gate { return engine.gate() }

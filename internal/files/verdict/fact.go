@@ -55,7 +55,7 @@ type Conn struct {
 	IsForGroups bool // which of a publisher's two servers has it
 }
 
-// Options enable results in a FILEMQ engine, which has no public API for them.
+// Options enable results and other extensions in a FILEMQ engine.
 type Options struct {
 	// Observe, if not nil, receives the facts of a server. It must not block or call the server.
 	Observe func(Fact)
@@ -81,11 +81,3 @@ type Options struct {
 
 // ListTruncated begins an engine's note that a client's list of files is incomplete. It is logged as a warning.
 const ListTruncated = "unchanged files may be sent again: "
-
-// Slot holds the Options of the engine that embeds it.
-type Slot struct{ options Options }
-
-func (s *Slot) verdictOptions() *Options { return &s.options }
-
-// Of returns the Options of an engine.
-func Of(engine interface{ verdictOptions() *Options }) *Options { return engine.verdictOptions() }

@@ -30,7 +30,6 @@ var pure = map[string][]string{
 	"internal/nodefx":             nil,
 	"internal/discovery/leaves":   nil,
 	"internal/leaves":             nil,
-	"internal/files/pieceorder":   nil,
 	"internal/files/sendgate":     nil,
 	"internal/files/verdict":      nil,
 	"internal/naming":             nil,

@@ -24,7 +24,7 @@ two machines, run the third voter on any other device.`,
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newHold(), newVote(), newGuard())
+	cmd.AddCommand(newHold(), newVote())
 	return cmd
 }
 

@@ -3,19 +3,15 @@
 package leasecmd
 
 import (
-	"fmt"
-	"io"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
-	"github.com/zyremesh/go-zyre/lease"
 )
 
 func TestHold(t *testing.T) {
@@ -49,17 +45,5 @@ func TestHold(t *testing.T) {
 	h.Interrupt()
 	if !strings.Contains(h.Stdout.String(), "tidied") {
 		t.Error("the command has not got SIGTERM")
-	}
-}
-
-func TestTheGuardOfAReleasedHolderRunsItsJob(t *testing.T) {
-	untils, holder := io.Pipe()
-	defer holder.Close()
-	go fmt.Fprintln(holder, int64(lease.Clock()+time.Hour))
-	g := clitest.Start(t, untils, "lease", "guard", "--", "sh", "-c", "echo running; exec sleep 600")
-	g.Want("running")
-	holder.Close()
-	if code := g.Exit(); code != 137 {
-		t.Errorf("exit code %d after the holder has died: %s", code, g.Stderr)
 	}
 }

@@ -155,7 +155,7 @@ func briefTasks() []row {
 		rows[i].brief = true
 	}
 	// These need a subcommand, are help topics, or work only if another command has started them.
-	const refusals = "bench, filemq, gossip, keyring, tester, farm, rollout, tester inject 1s kill host-1, lease guard -- true"
+	const refusals = "bench, filemq, gossip, keyring, tester, farm, rollout, tester inject 1s kill host-1"
 	for args := range strings.SplitSeq(refusals, ", ") {
 		rows = append(rows, row{name: args, args: args, fails: true})
 	}

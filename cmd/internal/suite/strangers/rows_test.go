@@ -258,7 +258,6 @@ var offline = []row{
 	{run: "tester cluster --list"},
 	{run: "tester inject 1s kill host-1", code: 2, prints: "only the --workload"},
 	{run: "tester house </dev/null"},
-	{run: "lease guard -- true </dev/null", code: 1},
 
 	{run: "bench all", daemon: true, prints: "."},
 	{run: "bench floor rtt 10 64"},

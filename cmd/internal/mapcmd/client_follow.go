@@ -16,10 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// pollShare limits the share of time that a follower spends polling members of an older release: after
-// each poll, it pauses this many times as long as the poll took.
-const pollShare = 4
-
 // betterInterval is how often a follower looks for a better source than the one that it follows.
 const betterInterval = 2 * time.Second
 
@@ -38,12 +34,12 @@ type follower struct {
 func (f *follower) run(ctx context.Context) error {
 	f.emitted = map[string]Record{}
 	f.findOnly = true
+	f.follows = true
 	err := f.awaitSource(ctx)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
-		var pause time.Duration
-		pause, err = f.step(ctx)
-		_ = clock.Sleep(ctx, pause) // The loop condition checks ctx.
+		err = f.step(ctx)
+		_ = clock.Sleep(ctx, retryInterval) // The loop condition checks ctx.
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -51,12 +47,11 @@ func (f *follower) run(ctx context.Context) error {
 	return cmp.Or(f.err, err)
 }
 
-// step follows the map until the members or the rules change, and returns how long to pause.
-func (f *follower) step(ctx context.Context) (pause time.Duration, err error) {
+// step follows the map until the members or the rules change.
+func (f *follower) step(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer f.guard().OnChange(cancel)()
-	began := time.Now()
 	s, err := f.read(ctx)
 	if err == nil {
 		if s.writers != nil && !f.lacksKeeper {
@@ -68,13 +63,10 @@ func (f *follower) step(ctx context.Context) (pause time.Duration, err error) {
 	case ctx.Err() != nil:
 	case err != nil:
 		f.awaitMember(ctx, err)
-	case s.merged:
-		f.replace(s.entries, s.writers)
-		return pollShare * max(time.Since(began)-othersWait, 0), nil
 	default:
 		f.follow(ctx, s)
 	}
-	return retryInterval, err
+	return err
 }
 
 // follow emits the records that the snapshot's sources stream, until one of them leaves or goes silent.

@@ -8,16 +8,12 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
@@ -28,7 +24,7 @@ import (
 
 const (
 	memberWait    = 3 * time.Second        // timeout for the first member to connect
-	othersWait    = 300 * time.Millisecond // wait for more members, if all must be queried
+	othersWait    = 300 * time.Millisecond // wait for a better member, if the first one is a leaf
 	retryInterval = 100 * time.Millisecond // pause between two rounds of queries
 	explainTime   = 3 * time.Second        // delay before reporting that members are not ready
 	maxTries      = 8                      // members to try for one write
@@ -36,14 +32,12 @@ const (
 	// responds, later rounds use longTimeout, which exceeds the outages that a session survives.
 	shortTimeout = 2 * time.Second
 	longTimeout  = 45 * time.Second
-	// unfragmentedTimeout allows for an unfragmented 1 MiB value at 64 kbit/s.
-	unfragmentedTimeout = 3 * time.Minute
 )
 
 var (
 	errNoMember = errors.New("no node has this map: start \"zyre map keep\" first")
 	errNotReady = errors.New("the members of the map are still synchronizing")
-	errNoRead   = errors.New("the map member does not support read requests")
+	errNoRead   = errors.New("a member of the map does not support read requests: upgrade it")
 )
 
 // A Client reads and writes a map without being a member. It does not need the other entries,
@@ -56,17 +50,16 @@ type Client struct {
 	Notes  io.Writer
 
 	findOnly  bool   // read only finds a member that offers the read endpoint, without fetching entries
-	writes    string // the key that Write is changing; read then also accepts a member of an older release
+	writes    string // the key that Write is changing; read then reserves a stamp for it
 	reserved  []byte // the header lines that fix the place of that write in the order
 	hasWaited bool   // the wait for a member with the keep permission is over
-	hasMerged bool   // merge has warned of the members that it cannot reach
+	follows   bool   // read waits for another member if one lacks the read endpoint
 }
 
 // A snapshot is the content of a map at one time.
 type snapshot struct {
 	entries map[string]Record
 	from    source // a member that responded
-	merged  bool   // a member lacks the read endpoint, so all members were queried
 	// writers are the members that responded because none had the keep permission. Each provides only
 	// the keys that it may write.
 	writers []source
@@ -100,7 +93,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 			return s, fmt.Errorf("the last member left before its response was complete: %w", cut)
 		case errors.Is(err, errNoMember):
 			return s, r.noSourceError()
-		case errors.Is(err, zyre.ErrClosed):
+		case errors.Is(err, zyre.ErrClosed), errors.Is(err, errNoRead) && !r.follows:
 			return s, err
 		case errors.Is(err, errNotReady):
 		case isStalled && timeout == shortTimeout:
@@ -122,7 +115,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 
 // Write asks a member to perform a SET or DEL request. Another member gets the request if the first one
 // leaves. All attempts carry the stamp that the first member has reserved, so that one that is executed late
-// does not replace a newer value. Members up to release 0.4.0 neither reserve nor use such a stamp.
+// does not replace a newer value.
 func (r Client) Write(ctx context.Context, request []byte) error { return r.write(ctx, request) }
 
 // write is Write for a Client that serves only this one write, because it keeps the reserved stamp.
@@ -163,7 +156,6 @@ func (r *Client) write(ctx context.Context, request []byte) error {
 // round queries the members in turn until one responds.
 func (r *Client) round(ctx context.Context, timeout time.Duration) (snapshot, error) {
 	failed := errNoMember
-	var old *source
 	for _, p := range r.members() {
 		if !r.Exact && !p.rights.Keeps() {
 			continue
@@ -173,20 +165,17 @@ func (r *Client) round(ctx context.Context, timeout time.Duration) (snapshot, er
 		case err == nil:
 			return snapshot{entries: entries, from: p}, nil
 		case errors.Is(err, errNoRead):
-			old = &p
+			if errors.Is(failed, errNoMember) { // Any other failure is worth a retry.
+				failed = err
+			}
 		case !errors.Is(failed, errNotReady) && !errors.Is(err, errNoMember):
 			failed = err
 		}
 	}
-	switch {
-	case old == nil && errors.Is(failed, errNoMember):
+	if errors.Is(failed, errNoMember) {
 		return r.gather(ctx, timeout)
-	case old == nil:
-		return snapshot{}, failed
-	case r.writes != "":
-		return snapshot{from: *old}, nil
 	}
-	return r.merge(ctx, timeout)
+	return snapshot{}, failed
 }
 
 // readFrom fetches the entries from one member.
@@ -219,16 +208,11 @@ func (r *Client) readFrom(ctx context.Context, p source, timeout service.CallOpt
 	return nil, errNoRead // A script may respond to every call with an empty body.
 }
 
-// stream yields the response of a member's read endpoint.
+// stream yields the response of a member's read endpoint, skipping keys that the member is not allowed to provide.
 func (r *Client) stream(ctx context.Context, p source, request string, options ...service.CallOption) iter.Seq2[Record, error] {
-	return r.records(ctx, p, "read", []byte(request), options)
-}
-
-// records yields the records of a response, skipping keys that the member is not allowed to provide.
-func (r *Client) records(ctx context.Context, p source, endpoint string, request []byte, options []service.CallOption) iter.Seq2[Record, error] {
 	options = append(options, service.To(p.ID), service.NoWait())
 	return func(yield func(Record, error) bool) {
-		for piece, err := range r.Mesh.Stream(ctx, r.endpoint(endpoint), request, options...) {
+		for piece, err := range r.Mesh.Stream(ctx, r.endpoint("read"), []byte(request), options...) {
 			if err != nil {
 				yield(Record{}, explain(err))
 				return
@@ -256,65 +240,6 @@ func explain(err error) error {
 		return errNoMember // The peer is leaving, or only listens to the group.
 	}
 	return err
-}
-
-// merge reads from members of an older release. They do not report whether they are synchronized, and
-// each sends only its own bound entries, so all of them are queried.
-func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, error) {
-	if !r.hasMerged {
-		r.hasMerged = true
-		defer r.warnOfUnreached()
-	}
-	if err := clock.Sleep(ctx, othersWait); err != nil {
-		return snapshot{}, err
-	}
-	node := r.Mesh.Node()
-	w := lookup.Wait{Node: node, Time: memberWait, Scope: waitrule.All, Audience: lookup.InGroup(r.group()), Since: waitrule.StartOf(node)}
-	if err := w.Run(ctx); err != nil {
-		return snapshot{}, err
-	}
-	s := snapshot{entries: map[string]Record{}, merged: true}
-	var stuck error
-	for _, p := range r.members() {
-		_, err := r.Mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(timeout))
-		if errors.Is(err, context.DeadlineExceeded) {
-			stuck = err
-		}
-		if err != nil {
-			continue // The peer is stuck, or only listens to the group.
-		}
-		if err := r.mergeFrom(ctx, p, s.entries); err != nil {
-			return snapshot{}, err
-		}
-		s.from = p
-		s.writers = append(s.writers, p)
-	}
-	if r.Exact || slices.ContainsFunc(s.writers, source.keeps) {
-		s.writers = nil
-	}
-	mayLackKeys := s.writers != nil && stuck != nil
-	if s.from.ID.IsZero() || mayLackKeys {
-		return snapshot{}, cmp.Or(stuck, errNoMember)
-	}
-	maps.DeleteFunc(s.entries, func(_ string, rec Record) bool { return rec.Deleted })
-	return s, nil
-}
-
-func (r *Client) mergeFrom(ctx context.Context, p source, entries map[string]Record) error {
-	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(unfragmentedTimeout)}) {
-		if errors.Is(err, errNoMember) {
-			return fmt.Errorf("member %s no longer accepts calls", p.ID)
-		}
-		if err != nil {
-			return err
-		}
-		matchesPrefix := !r.Exact && strings.HasPrefix(rec.Key, r.Prefix)
-		isWanted := rec.Key == r.Prefix || matchesPrefix
-		if isWanted && rec.Stamp > entries[rec.Key].Stamp {
-			entries[rec.Key] = rec
-		}
-	}
-	return nil
 }
 
 // Get returns the entry whose key is Prefix, or an error if there is none.

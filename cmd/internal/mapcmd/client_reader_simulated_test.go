@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -28,13 +27,9 @@ func member(t *testing.T, h *meshtest.Host) *shared.Map {
 	return m
 }
 
-// oldMember has a host answer like a member without the endpoint read.
-func oldMember(h *meshtest.Host, key, value string, bound bool) {
-	content := engine.NewMap(h.ID(), engine.Limits{})
-	content.Set(time.Now().UnixMilli(), key, []byte(value), 0, bound)
-	check.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) {
-		return content.Get(key).Message(), nil
-	}))
+// memberWithoutRead has a host offer the map "m", but not its endpoint read.
+func memberWithoutRead(h *meshtest.Host) {
+	check.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 }
 
 func readerOn(h *meshtest.Host) *Client {
@@ -53,7 +48,7 @@ func TestReadersSeeAllBoundEntriesWithAnyClock(t *testing.T) {
 			h := meshtest.AddHost(lan, fmt.Sprint("reader", i))
 			h.SetClock(clock)
 			wait.Go(func() {
-				if s, err := readerOn(h).first(t.Context()); err != nil || len(s.entries) != 4 || s.merged {
+				if s, err := readerOn(h).first(t.Context()); err != nil || len(s.entries) != 4 {
 					t.Errorf("reader %d has %d entries, %v", i, len(s.entries), err)
 				}
 			})
@@ -65,15 +60,19 @@ func TestReadersSeeAllBoundEntriesWithAnyClock(t *testing.T) {
 	})
 }
 
-func TestAReaderAsksAllOlderMembers(t *testing.T) {
+func TestAMemberWithoutReadIsRefusedImmediatelyUnlessAnotherResponds(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		oldMember(meshtest.AddHost(lan, "ann"), "color", "red", false)
-		time.Sleep(time.Second)
-		oldMember(meshtest.AddHost(lan, "bob"), "color", "blue", false)
-		oldMember(meshtest.AddHost(lan, "cat"), "cat", "here", true)
-		s, err := readerOn(meshtest.AddHost(lan, "reader")).first(t.Context())
-		if err != nil || len(s.entries) != 2 || string(s.entries["color"].Value) != "blue" {
-			t.Errorf("got %v, %v", s.entries, err)
+		memberWithoutRead(meshtest.AddHost(lan, "ann"))
+		h := meshtest.AddHost(lan, "reader")
+		began := time.Now()
+		_, readErr := readerOn(h).List(t.Context())
+		writeErr := readerOn(h).Write(t.Context(), []byte("ZKV1 SET color\n\nred"))
+		if took := time.Since(began); !errors.Is(readErr, errNoRead) || !errors.Is(writeErr, errNoRead) || took > explainTime {
+			t.Errorf("after %v: the read returned %v, and the write %v", took, readErr, writeErr)
+		}
+		member(t, meshtest.AddHost(lan, "bob")).Set(t.Context(), "color", []byte("blue"))
+		if entries, err := readerOn(h).List(t.Context()); err != nil || string(entries["color"].Value) != "blue" {
+			t.Errorf("got %v, %v", entries, err)
 		}
 	})
 }
@@ -156,7 +155,8 @@ func TestAFollowerOutlivesMembers(t *testing.T) {
 			},
 			func() { ann.Set(ctx, "bob", []byte("here"), shared.Bound()) },
 			func() { ann.Close(ctx) },
-			func() { oldMember(meshtest.AddHost(lan, "old"), "color", "red", false) },
+			func() { memberWithoutRead(meshtest.AddHost(lan, "cat")) },
+			func() { member(t, meshtest.AddHost(lan, "dan")).Set(ctx, "color", []byte("red")) },
 			cancel,
 		}
 		for _, step := range steps {
@@ -192,7 +192,9 @@ func TestAWriteWaitsForASlowReplicaButNotForAStuckOne(t *testing.T) {
 	for delay, want := range map[time.Duration]error{longTimeout - time.Second: nil, time.Hour: context.DeadlineExceeded} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			h := meshtest.AddHost(lan, "replica")
-			oldMember(h, "k", "old", false)
+			check.Must(h.Mesh.Serve("map/m.read", func(context.Context, *service.Request) ([]byte, error) {
+				return []byte("ZKV1 READY m\n\n"), nil
+			}))
 			check.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 				return nil, clock.Sleep(ctx, delay)
 			}))

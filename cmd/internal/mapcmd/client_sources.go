@@ -184,8 +184,6 @@ func (r *Client) gather(ctx context.Context, timeout time.Duration) (snapshot, e
 		entries, err := r.readFrom(ctx, p, service.Patience(timeout))
 		switch {
 		case errors.Is(err, errNoMember):
-		case errors.Is(err, errNoRead):
-			return r.merge(ctx, timeout)
 		case err != nil:
 			return snapshot{}, err
 		case p.keeps():

@@ -61,17 +61,4 @@
 //
 // A NATS micro service is visible in all clusters, unless its subjects start with
 // zyre.CLUSTER.call., which limits it to that cluster.
-//
-// # Mixed versions
-//
-// Bridges of all releases work together, even within a site. For the following guarantees, some of
-// them must run a release later than 0.1.0:
-//
-//   - Clusters isolate services only if every importing bridge is upgraded. Upgrade these first.
-//   - Responses are never truncated, even if max_payload is below 1 MiB or a link breaks, once
-//     every exporting bridge is upgraded.
-//   - Calls to a dead bridge fail, idempotency keys work across sites, and overlapping outages lose
-//     no shouts, once both ends are upgraded.
-//   - Restarting a bridge causes no duplicate shouts on a slow local network, once all bridges of
-//     the site are upgraded.
 package bridge

@@ -29,7 +29,7 @@ func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
 // Offers records that a peer has joined or left a group. Unlike Member, it must not wait behind
 // shouts.
 func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
-	// Bridges of older releases are only in the group of their site.
+	// BUSY is optional, so a third-party bridge may be only in the group of its site.
 	if group == BusyGroup || strings.HasPrefix(group, naming.BridgeGroup) {
 		e.mesh.noteBridge(peer, group, joined)
 	}

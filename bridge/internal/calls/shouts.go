@@ -193,8 +193,8 @@ func (e *Engine) takeShoutEffects() {
 			"other", other.Site, "peer", other.Peer)
 	}
 	for _, peer := range fx.Unverified {
-		e.notice(Warn, "ignoring a peer that claims to be a bridge, but is not seen at the NATS server: "+
-			"if it is one, give it the same server and cluster", "peer", peer)
+		e.notice(Warn, "ignoring a peer that claims to be a bridge, but has not reported its key at the NATS server: "+
+			"if it is one, give it the same server, cluster and roster, or upgrade it", "peer", peer)
 	}
 }
 

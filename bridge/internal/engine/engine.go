@@ -56,7 +56,7 @@ type Effects struct {
 	Unmet     []zre.ID   // report that this bridge is waiting for these bridges of its site
 
 	OtherSites []Rival  // report that these bridges of other sites are in this mesh
-	Unverified []zre.ID // report that these peers have joined a group of bridges, but have sent no Report
+	Unverified []zre.ID // report that these peers have joined a group of bridges, but have sent no Report with their key
 }
 
 // Rival is a bridge in this mesh that has another site name.

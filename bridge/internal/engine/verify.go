@@ -19,7 +19,7 @@ const (
 // mark, so a peer counts only once a report at the server has named its ID and its key.
 type verifier struct {
 	peers    map[zre.ID]*peer
-	reports  map[zre.ID]string // the key of each bridge; empty until one that announces none is seen in the mesh
+	reports  map[zre.ID]string // the key of each bridge
 	deferred map[string]int    // bytes, by key
 	doubted  []zre.ID          // unverified peers that have joined a group of bridges, until they are reported
 	askDue   bool              // a peer has become doubted since the last request for reports
@@ -103,20 +103,16 @@ func (e *Engine) admits(now mono.Time, id zre.ID, site string, joined bool) bool
 	return false
 }
 
-// noteReport records that a bridge is connected to the server.
+// noteReport records that a bridge is connected to the server. A report without a key verifies nobody.
 func (e *Engine) noteReport(now mono.Time, r *Report) {
 	v := &e.verifier
-	if e.cfg.Key == "" || r.Bridge == e.cfg.ID {
+	if e.cfg.Key == "" || r.Key == "" || r.Bridge == e.cfg.ID {
 		return
-	}
-	key := r.Key
-	if key == "" && v.peers[r.Bridge] == nil {
-		key = v.reports[r.Bridge] // A late report must not free the ID of a bridge that has exited.
 	}
 	if _, known := v.reports[r.Bridge]; !known && len(v.reports) >= maxSiblings {
 		clear(v.reports) // Verified peers stay verified, and others cause an ask when they join.
 	}
-	v.reports[r.Bridge] = key
+	v.reports[r.Bridge] = r.Key
 	e.verify(now, r.Bridge)
 }
 
@@ -125,14 +121,7 @@ func (e *Engine) verify(now mono.Time, id zre.ID) {
 	v := &e.verifier
 	p := v.peers[id]
 	key, reported := v.reports[id]
-	if p == nil || !reported {
-		return
-	}
-	if key == "" { // Bridges up to release 0.4.0 announce only their ID.
-		key = p.key
-		v.reports[id] = key
-	}
-	if p.verified || key != p.key {
+	if p == nil || p.verified || !reported || key != p.key {
 		return
 	}
 	p.verified = true

@@ -3,6 +3,7 @@ package content
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io/fs"
 	"path"
 	"path/filepath"
@@ -46,7 +47,19 @@ func (b *inbox) ownsTree(top string) bool {
 	return hooks.Of(b.Store).TreeOwner(top) == b.rights.c.treeOwnerOf(b.sender)
 }
 
-func (t mirroredTree) Begin(ctx context.Context) (mirror.Invitation, error) {
+var errCannotAdopt = errors.New("the receiver is waiting to adopt this directory, which the publisher does not support: upgrade zyre on the publisher")
+
+// awaitsOriginals reports whether the sender is adopting the tree, or would begin to.
+func (t mirroredTree) awaitsOriginals() bool {
+	_, isDue := t.dueHandOver()
+	_, isAdopting := t.adoptionOf(t.top)
+	return isDue || isAdopting
+}
+
+func (t mirroredTree) Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error) {
+	if !canMatch && t.awaitsOriginals() {
+		return "", errCannotAdopt
+	}
 	ctx = t.asOwner(ctx)
 	c := t.rights.c
 	if err := t.handOver(ctx); err != nil {
@@ -249,21 +262,4 @@ func (b *inbox) adoptFile(ctx context.Context, a *adoption, name string, want fi
 		}
 	}
 	return err == nil, err
-}
-
-// adoptAnnounced adopts an entry that has been announced for transfer, because a publisher of release 0.8.0 does not
-// name its originals. want is zero for a directory.
-func (b *inbox) adoptAnnounced(ctx context.Context, name string, want filemq.SHA256) (err error) {
-	top, _ := topOf(name)
-	a, isAdopting := b.adoptionOf(top)
-	switch {
-	case !isAdopting || b.rights.refusal(name) != nil:
-	case want.IsZero():
-		for dir := name; dir != top && err == nil; dir = path.Dir(dir) {
-			_, err = b.adoptDir(b.asOwner(ctx), &a, dir)
-		}
-	case !b.isOwnCopy(name):
-		_, err = b.adoptFile(b.asOwner(ctx), &a, name, want)
-	}
-	return err
 }

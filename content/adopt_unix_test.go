@@ -52,7 +52,7 @@ func (l *adoptionLab) begin(sender *zyre.Node, want mirror.Invitation) hooks.Mir
 	l.t.Helper()
 	tree := check.Must(hooks.Of(l.Content).Inbox.Mirror(sender.ID(), curve.Key{}, hooks.File{Name: "tree"}))
 	tree.SetDisks(mirror.Disks{".": mirror.Tag("/")})
-	check.Equal(l.t, "the invitation of "+sender.Name(), check.Must(tree.Begin(l.t.Context())), want)
+	check.Equal(l.t, "the invitation of "+sender.Name(), check.Must(tree.Begin(l.t.Context(), true)), want)
 	return tree
 }
 
@@ -81,6 +81,22 @@ func TestAnInterruptedAdoptionContinuesForTheSameSender(t *testing.T) {
 	l.match(l.begin(l.ann, mirror.Adopts), "b=b", true, "+")
 	l.match(l.begin(l.ann, mirror.Compares), "a=a b=b d/c=d/c", true, "--=")
 	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
+}
+
+func TestASenderThatCannotMatchIsRefusedWhileAnAdoptionIsDue(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	isRefused := func() bool {
+		tree := check.Must(hooks.Of(l.Content).Inbox.Mirror(l.ann.ID(), curve.Key{}, hooks.File{Name: "tree"}))
+		_, err := tree.Begin(t.Context(), false)
+		return err != nil && strings.Contains(err.Error(), "upgrade zyre")
+	}
+	check.Equal(t, "refused before the adoption", isRefused(), true)
+	check.Equal(t, "the reports", len(l.reports), 0)
+	tree := l.begin(l.ann, mirror.Adopts)
+	check.Equal(t, "refused during the adoption", isRefused(), true)
+	l.match(tree, "a=a", true, "+")
+	check.Equal(t, "refused after the adoption", isRefused(), false)
 }
 
 func TestAnAdoptionObeysTheRulesForNamesAndLinks(t *testing.T) {
@@ -172,7 +188,7 @@ func TestAnInterruptedHandOverContinuesForTheSameSender(t *testing.T) {
 	l.restart("tree")
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := check.Must(hooks.Of(l.Content).Inbox.Mirror(l.ann.ID(), curve.Key{}, hooks.File{Name: "tree"})).Begin(canceled)
+	_, err := check.Must(hooks.Of(l.Content).Inbox.Mirror(l.ann.ID(), curve.Key{}, hooks.File{Name: "tree"})).Begin(canceled, true)
 	check.Equal(t, "the error", err, context.Canceled)
 	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
 	l.restart("tree")

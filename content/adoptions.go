@@ -27,7 +27,7 @@ type adoption struct {
 	Name   string `json:"name"`             // a top directory
 	Sender string `json:"sender,omitempty"` // see inbox.adopter
 	// Newest is the last change in the tree before the sender got it, as Unix time in nanoseconds, or 0 until then.
-	// Later entries are not adopted, because a sender can leave an adoption unfinished. Release 0.8.0 always does.
+	// Later entries are not adopted, because a sender can leave an adoption unfinished.
 	Newest      int64 `json:"newest,omitempty"`
 	IsFinished  bool  `json:"finished,omitempty"`
 	IsRequested bool  `json:"requested,omitempty"` // by every run since it began

@@ -66,7 +66,7 @@ func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (b
 	if !isThere {
 		return false, err
 	}
-	if err := cmp.Or(b.Moved(), b.rights.check(name), b.adoptAnnounced(ctx, name, want)); err != nil {
+	if err := cmp.Or(b.Moved(), b.rights.check(name)); err != nil {
 		return false, err
 	}
 	if b.owns(name) {

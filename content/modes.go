@@ -186,9 +186,6 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if !b.PreservesModes() {
 		return b.limitCopy(ctx, e)
 	}
-	if err := b.adoptAnnounced(ctx, name, e.SHA256); err != nil {
-		return err
-	}
 	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
 	if !disk.AreDirModes(e.Modes) {
 		if b.rights.check(name) != nil {

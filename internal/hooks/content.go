@@ -210,8 +210,9 @@ type Inbox interface {
 type MirroredTree interface {
 	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
 	SetDisks(mirror.Disks)
-	// Begin must precede Copies. It gives the directory to the sender if that is to adopt it.
-	Begin(context.Context) (mirror.Invitation, error)
+	// Begin must precede Copies. It gives the directory to the sender if that is to adopt it, or fails
+	// if such a sender cannot call Match.
+	Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error)
 	// Match compares entries of the source with the tree, and adopts them if the sender is doing that. Directories
 	// must follow their entries. isLast finishes the adoption.
 	Match(ctx context.Context, originals []mirror.Original, isLast bool) ([]mirror.Match, error)

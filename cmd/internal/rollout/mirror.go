@@ -121,7 +121,7 @@ func serveCopies(ctx context.Context, call *service.Request, tree hooks.Mirrored
 	var invitation mirror.Invitation
 	if !req.IsTrial {
 		tree.SetDisks(disks)
-		if invitation, err = tree.Begin(ctx); err != nil {
+		if invitation, err = tree.Begin(ctx, req.CanMatch); err != nil {
 			return nil, mirrorFailure(ctx, err)
 		}
 	}

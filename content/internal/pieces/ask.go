@@ -158,7 +158,7 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	if mustVerify {
 		expected = sums
 	}
-	if err := g.verify(ctx, have, expected, supportsUpdates(s.conn)); err != nil {
+	if err := g.verify(ctx, have, expected); err != nil {
 		return err
 	}
 	g.bytes = g.resumedBytes
@@ -197,9 +197,9 @@ func (g *Get) isIntact(sum *pieceDigest, sums []byte, piece int) bool {
 	return sum.read(g.readPart, off, n) == nil && sum.matches(sums, piece)
 }
 
-// verify finds the pieces that are complete and intact. If ranges is true, it also records the
-// gaps in incomplete pieces. It runs before any source is used.
-func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, ranges bool) error {
+// verify finds the pieces that are complete and intact. It also records the gaps in
+// incomplete pieces. It runs before any source is used.
+func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte) error {
 	sum := newPieceDigest()
 	for i := range g.have {
 		off, n := g.layout.Span(i)
@@ -208,7 +208,7 @@ func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, range
 			if received > 0 {
 				g.partialBytes[i] = received
 			}
-			if gaps := gapsOf(have, off, n); ranges && bytesIn(gaps) < n {
+			if gaps := gapsOf(have, off, n); bytesIn(gaps) < n {
 				g.gaps[i] = gaps
 				g.reused[i] = n - bytesIn(gaps)
 				g.resumedBytes += g.reused[i]

@@ -16,7 +16,7 @@
 //
 // If a Job has an old version of the file, the ranges that both versions share are copied from it,
 // and only the rest is requested. Messages are compressed as long as the link is slower than the
-// compressor. Both features are used only with peers that announce support for them.
+// compressor.
 //
 // Both versions are split by content-defined chunking (github.com/restic/chunker). Inserting or
 // removing bytes therefore leaves the later chunks as they are, whereas it would change all chunks

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/link"
 )
 
 // begin stores the beginning of a file at a peer, as after a kill.
@@ -55,46 +54,6 @@ func TestPartialPieceResumes(t *testing.T) {
 			}
 		})
 	}
-}
-
-// oldPublisher is a publisher that does not support offsets.
-type oldPublisher struct {
-	impostor
-	sums []byte
-}
-
-func (o *oldPublisher) Receive(conn *link.Conn, b *link.Batch) {
-	for n := range b.Len() {
-		m, err := swarm.Parse(b.Head(n))
-		switch {
-		case err != nil || m.Offset > 0:
-			o.t.Errorf("%+v, %v", m, err)
-			conn.Close()
-		case m.Kind == swarm.Want && m.Digests:
-			o.say(conn, swarm.Msg{Kind: swarm.Digests, Sums: o.sums})
-		case m.Kind == swarm.Look:
-			o.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, o.layout.Count()))})
-		case m.Kind == swarm.Ask:
-			o.say(conn, o.validPiece(m.Piece))
-		}
-	}
-	conn.Flush()
-}
-
-func TestPublisherWithoutOffsetSupport(t *testing.T) {
-	alice := newPeer(t, true)
-	data, e := alice.publish(5)
-	old := &oldPublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
-	old.sums = sumsOf(t, data)
-	from := answerAs(t, old)
-	bob := newPeer(t, false)
-	bob.begin(e, data[:100_001])
-	g := bob.get(e, nil)
-	if err := g.Ask(t.Context(), from); err != nil {
-		t.Fatal(err)
-	}
-	go func() { g.done <- g.Run(t.Context()) }()
-	g.has(data)
 }
 
 // The publisher restarts while a file arrives without digests of its pieces.

@@ -14,9 +14,6 @@ var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
 // newPacker returns a Packer for the connection, or nil if nothing is to be packed.
 func (g *uploader) newPacker() *packing.Packer {
-	if !supportsUpdates(g.conn) {
-		return nil
-	}
 	return g.h.codec.Packer(g.conn.Local(), g.conn.Remote())
 }
 

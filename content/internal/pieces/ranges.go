@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// If a piece is partly present, only its gaps are requested from sources that support RANGES. The
-// whole piece is then verified, if the digests are known.
+// If a piece is partly present, only its gaps are requested. The whole piece is then
+// verified, if the digests are known.
 
 // gapsOf returns the ranges within the n bytes at off that have does not cover. If there are too
 // many, the last range extends over all remaining ones.
@@ -59,7 +59,7 @@ func (g *Get) request(r swarm.Request) *swarm.Msg {
 	}
 	delete(s.gaps, r.Piece)
 	gaps := rangesFrom(g.gaps[r.Piece], g.partialBytes[r.Piece])
-	if len(gaps) == 0 || !supportsUpdates(s.conn) {
+	if len(gaps) == 0 {
 		m.Offset = g.resumeOffset(r)
 		return m
 	}

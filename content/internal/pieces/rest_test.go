@@ -8,7 +8,10 @@ import (
 )
 
 // partialPiecePublisher is a publisher that sends one wrong piece, and then its last byte repeatedly.
-type partialPiecePublisher struct{ oldPublisher }
+type partialPiecePublisher struct {
+	impostor
+	sums []byte
+}
 
 func (l *partialPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
 	for n := range b.Len() {
@@ -36,7 +39,7 @@ func (l *partialPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
 func TestUnrequestedPartialPieceIsRejected(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
-	mallory := &partialPiecePublisher{oldPublisher: oldPublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}}
+	mallory := &partialPiecePublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
 	mallory.sums = sumsOf(t, data)
 	from := answerAs(t, mallory)
 	bob := newPeer(t, false)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/link"
 )
 
 // A receiver with an older version copies the matching ranges into the partial file before it
@@ -19,18 +18,15 @@ import (
 // That costs each end another pass over the file, so a caller that can repeat a download leaves it out
 // at first, and relies on the digest of the whole file: see Job.TrustsChunks.
 
-// updatesIdentity is the ZMTP identity of a peer that supports RANGES, CUT, CHUNKS and PACKED.
-// Earlier releases send no identity, and ignore their peer's.
+// updatesIdentity is the ZMTP identity of both ends. Release 0.9.0 sends RANGES, CUT and PACKED only to a peer
+// that has it.
 const updatesIdentity = "updates"
-
-// supportsUpdates reports whether the other end of a connection supports these messages.
-func supportsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
 
 // reuseOld copies the matching ranges of the old version into the partial file, and returns the
 // piece digests if wantsSums is set. It returns nil if there is no old version, or if the publisher
 // does not provide a chunk list.
 func (g *Get) reuseOld(ctx context.Context, s *source, wantsSums bool) (sums []byte, err error) {
-	if g.job.Old == nil || !supportsUpdates(s.conn) {
+	if g.job.Old == nil {
 		return nil, nil
 	}
 	old, err := g.job.Old()

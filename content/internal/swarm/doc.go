@@ -74,7 +74,7 @@
 // CURVE. A longstr has a four-byte length prefix. data, reason, set and lists extend to the end of
 // the frame.
 //
-// RANGES, CUT, CHUNKS and PACKED are sent only to a peer whose ZMTP identity is "updates". RANGES
+// Both ends have the ZMTP identity "updates", and must understand all of these messages. RANGES
 // is an ASK for up to 256 ascending ranges of a piece, and the PIECE replies contain exactly those.
 // A publisher answers CUT with CHUNKS, which lists the chunks of the whole file as computed by
 // package content/internal/pieces. PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed

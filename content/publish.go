@@ -16,7 +16,7 @@ import (
 // to it are published too. Peers keep their copies after Close. Publish does not wait for the
 // transfers: see [Content.Flush].
 //
-// The error matches engine.ErrName if name is invalid, fs.ErrNotExist if the file does not exist,
+// The error matches [engine.ErrName] if name is invalid, fs.ErrNotExist if the file does not exist,
 // [ErrClosed] after Close, and roster.ErrDenied if the roster's rules do not allow this node to
 // publish the name.
 func (c *Content) Publish(path, name string) error { return c.PublishTo("", path, name) }

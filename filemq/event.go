@@ -7,19 +7,28 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// EventKind is the type of an [Event]. Package engine describes each kind.
+// EventKind is the type of an [Event]. Its String method returns the name of its constant in upper case.
 type EventKind = engine.EventKind
 
-// The kinds of events.
+// The kinds of events. At a server, each event concerns one client.
 const (
-	Connected    = engine.Connected
-	Subscribed   = engine.Subscribed
-	Progress     = engine.Progress
-	Sent         = engine.Sent
-	Delivered    = engine.Delivered
-	Deleted      = engine.Deleted
-	Failed       = engine.Failed
-	Refused      = engine.Refused
+	// Connected means that a client has connected, and the server has accepted it.
+	Connected = engine.Connected
+	// Subscribed means that the client has subscribed to Event.Path.
+	Subscribed = engine.Subscribed
+	// Progress means that Event.Offset bytes of a file have been sent or received.
+	Progress = engine.Progress
+	// Sent means that the server has sent a complete file, or a deletion.
+	Sent = engine.Sent
+	// Delivered means that a file is in the client's inbox, complete and verified.
+	Delivered = engine.Delivered
+	// Deleted means that a file was removed from the client's inbox.
+	Deleted = engine.Deleted
+	// Failed means that a file could not be sent or stored. It will be retried.
+	Failed = engine.Failed
+	// Refused means that the server has rejected this client, or that the client has rejected a file.
+	Refused = engine.Refused
+	// Disconnected means that the connection has closed. A client reconnects automatically.
 	Disconnected = engine.Disconnected
 )
 

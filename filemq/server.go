@@ -28,7 +28,7 @@ type serverHooks = hooks.Slot[hooks.FileServer]
 
 // Serve starts a server, which runs until Close. ctx applies only to startup. Serve returns an
 // error if the server cannot listen. If a mount's path is invalid or overlaps another, the error
-// matches engine.ErrName or engine.ErrOverlap.
+// matches [engine.ErrName] or [engine.ErrOverlap].
 func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err

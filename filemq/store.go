@@ -18,17 +18,28 @@ import (
 //	SHA1    SHA1      // digest of the content; zero if unknown
 //	SHA256  SHA256    // digest of the content; zero if unknown
 //	Modes   string    // permission bits, if the source reports them; a dirstore keeps a private file private
+//
+// A *Entry has these methods:
+//
+//	SameContent(other *Entry) bool // reports whether both are known to have the same content
+//	String() string                // describes the entry for debugging
 type Entry = engine.Entry
 
-// Digests of a file's content.
-type (
-	// SHA1 is the digest with which a client lists the files that it already has.
-	SHA1 = engine.SHA1
-	// SHA256 is the digest that verifies a file.
-	SHA256 = engine.SHA256
-)
+// SHA1 is the digest with which a client lists the files that it already has. It is a [20]byte, as returned by
+// [crypto/sha1.Sum], with these methods:
+//
+//	IsZero() bool   // reports whether the digest is unknown
+//	String() string // returns 40 upper-case hex digits
+type SHA1 = engine.SHA1
 
-// Unknown is the Size of a file whose size the server did not send.
+// SHA256 is the digest that verifies a file. It is a [32]byte, as returned by [crypto/sha256.Sum256], with
+// these methods:
+//
+//	IsZero() bool   // reports whether the digest is unknown
+//	String() string // returns 64 lower-case hex digits
+type SHA256 = engine.SHA256
+
+// Unknown, which is -1, is the Size of a file whose size the server did not send.
 const Unknown = engine.Unknown
 
 // Revision identifies a state of a store, and increases with each change. Revisions are not comparable
@@ -47,7 +58,7 @@ type State struct {
 // Source is a collection of files that can be published.
 //
 // A file appears in it only once it is complete, never while it is being written. All methods must be
-// safe for concurrent use. All names satisfy engine.CheckName.
+// safe for concurrent use. All names satisfy [engine.CheckName].
 type Source interface {
 	// Snapshot returns all files and tombstones (remembered deletions), sorted by Path. The store keeps a
 	// limited number of tombstones, even across restarts. A tombstone is removed when a new file takes its

@@ -134,7 +134,7 @@ func nameRefused(name string, err error) error {
 	return err
 }
 
-// Conflict checks whether a file can be created with this name. The error matches engine.ErrName if
+// Conflict checks whether a file can be created with this name. The error matches [engine.ErrName] if
 // the system or the store rejects the name. It matches fs.ErrExist if the name is in use by a
 // directory, or by a file with a different spelling that the file system treats as the same name.
 func (s *Store) Conflict(name string) error {

@@ -20,7 +20,7 @@ import (
 // Link publishes the file at path under name, until Unlink or Close. The file is not copied, and
 // may be outside the directory and Config.Links. Later changes are published too: see Config.Scan.
 // Symbolic links are followed. A file with the same name in the directory takes precedence. The
-// error matches engine.ErrName or fs.ErrNotExist, or explains why the file cannot be read.
+// error matches [engine.ErrName] or fs.ErrNotExist, or explains why the file cannot be read.
 func (s *Store) Link(name, path string) error {
 	if err := s.rules.check(name); err != nil {
 		return err

@@ -62,7 +62,7 @@ func New(opt Options) *Store {
 	}
 }
 
-// Put stores a copy of data as a file. The error matches engine.ErrName, fs.ErrExist or
+// Put stores a copy of data as a file. The error matches [engine.ErrName], fs.ErrExist or
 // filemq.ErrFull.
 func (s *Store) Put(path string, data []byte, at time.Time) error {
 	if err := engine.CheckName(path); err != nil {

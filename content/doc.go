@@ -64,8 +64,7 @@
 //
 // When a file of 128 KiB or more changes, a receiver downloads only the parts that its old version
 // lacks. On a secure mesh, the old version is reused only if it came from a sender with the same
-// key. Files are compressed in transit as long as the link is slower than the compressor. Both
-// features need release 0.2.0 or later at both ends.
+// key. Files are compressed in transit as long as the link is slower than the compressor.
 //
 // A file is sent in full if the receiver's old version was moved or modified.
 //
@@ -83,10 +82,9 @@
 // content. Otherwise, A.txt is rejected until you remove a.txt. The same applies to "zyre track"
 // and "zyre filemq".
 //
-// # Older releases and other implementations
+// # Other implementations
 //
-// Releases before 0.3.0 and third-party implementations connect to the publisher's FILEMQ port
-// (Options.Listen). Those releases also use a second port, if it is reachable, for pieces.
+// Third-party implementations connect to the publisher's FILEMQ port (Options.Listen).
 //
 // A C client receives only files that change after it connects, and none that are published to a
 // group. It neither verifies nor acknowledges them.

@@ -50,8 +50,8 @@ var errFlushInCallback = errors.New("content: Flush was called from a callback, 
 // Flush may be called again. It then omits the departures and removed files that it has reported. It does
 // not make a receiver retry sooner.
 //
-// A receiver confirms a file once it is flushed to disk. For releases up to 0.6.0 and other implementations,
-// the acknowledgment of the transfer is enough.
+// A receiver confirms a file once it is flushed to disk. For a third-party implementation that cannot
+// report that, the acknowledgment of the transfer is enough.
 //
 // If ctx ends first, the error also matches ctx.Err(). After Close, it is [ErrClosed]. Flush fails if it is
 // called from a callback in Options.

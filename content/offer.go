@@ -47,7 +47,7 @@ type offeredDir struct {
 	offeredModes
 }
 
-// offeredModes contains filemq.Entry.Modes. Older receivers cannot parse group IDs.
+// offeredModes contains filemq.Entry.Modes. Group IDs have their own field, which a receiver may ignore.
 type offeredModes struct {
 	Plain      string `json:"modes,omitempty"`       // without group IDs
 	WithGroups string `json:"group_modes,omitempty"` // only if it differs

@@ -38,7 +38,7 @@ func TestOfferReachesOnePeer(t *testing.T) {
 	}
 }
 
-// Offers are not negotiated, so 0.5.0 must be able to parse "modes", and later fields must do no harm.
+// Offers are not negotiated, so "modes" must keep its format, and unknown fields must do no harm.
 func TestAnOfferIsExtendedOnlyByNewFields(t *testing.T) {
 	t.Parallel()
 	m := &mesh{t: t}

@@ -58,7 +58,8 @@ func (c *Content) look() hooks.Outbox {
 	return hooks.Outbox{IsRead: status.IsIdle, IsServed: isServed}
 }
 
-// fetchesAll reports whether a peer is known to subscribe to every publisher. Releases up to 0.6.0 have only headers.
+// fetchesAll reports whether a peer is known to subscribe to every publisher. The headers of "zyre receive"
+// tell that before it has joined the group, and even if it cannot join.
 func fetchesAll(p *zyre.Peer) bool {
 	part := p.Headers[naming.ResultsHeader]
 	hasInbox := part == naming.Stores || part == naming.Runs

@@ -23,7 +23,7 @@ type ownedDir struct {
 }
 
 // sharedMark begins the sender of an adopted directory that may contain the files of others, and therefore must
-// not gain permissions. Releases up to 0.8.0 take it for another sender's, which has that effect too.
+// not gain permissions.
 const sharedMark = "shared with "
 
 // owner returns for whom the directory counts as created.

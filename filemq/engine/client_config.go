@@ -62,8 +62,8 @@ const (
 	// reconnects.
 	silentIntervals = 4
 
-	// dormantInterval replaces Interval while a low-power client is dormant. Servers of all releases, and C
-	// servers, wait for DefaultTimeout.
+	// dormantInterval replaces Interval while a low-power client is dormant. Our servers and C
+	// servers wait for DefaultTimeout.
 	dormantInterval = 40 * time.Second
 
 	// refusedBackoff replaces dialBackoff after the server has refused the client.

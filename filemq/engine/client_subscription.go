@@ -135,7 +135,7 @@ func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	w := c.server.pendingSub
 	c.server.pendingSub = nil
 	if c.server.unlisted.hasFiles() {
-		fx.note(verdict.ListTruncated+"the server has read only a part of our list, because it is full or needs an upgrade", w.path)
+		fx.note(verdict.ListTruncated+"the server has read only a part of our list, because it is full or does not support longer ones", w.path)
 	}
 	c.server.unlisted = Prepared{}
 	flow := &c.server.flow

@@ -8,9 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// AnyNode is stored as the receiver of a letter that is addressed to any node of a member. An older
-// program that does not support members then waits for a node with this ID, instead of sending the
-// letter to an arbitrary instance.
+// AnyNode is stored as the receiver of a letter that is addressed to any node of a member. It is part of the
+// stored format, in which a zero ID means any instance of the service.
 var AnyNode = zre.ID(bytes.Repeat([]byte{0xff}, len(zre.ID{})))
 
 // Destination returns the service part of a chain's name. It includes the member that the letters are

@@ -44,8 +44,8 @@ CREATE TABLE settings(name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
 CREATE TABLE names(seq INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL UNIQUE, peer TEXT NOT NULL);
 `
 
-// sideTables store additional data about some rows. Older programs can use the file without updating
-// them, so any of their rows may be missing or out of date.
+// sideTables store additional data about some rows. A box may have been written by a release that
+// did not update them, so any of their rows may be missing or out of date.
 const sideTables = `
 CREATE TABLE IF NOT EXISTS letters_notes(
 	seq INTEGER PRIMARY KEY,

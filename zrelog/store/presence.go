@@ -28,8 +28,8 @@ type Presence struct {
 type Link struct {
 	Node, Peer zre.ID
 	Since      time.Time // time of its Enter
-	// State is Enter, or Evasive or Silent if one of them was reported later. Nodes of earlier
-	// versions do not report recoveries, so the peer may have been responding again.
+	// State is Enter, or Evasive or Silent if one of them was reported later. A stored log may
+	// lack the record of a recovery, so the peer may have been responding again.
 	State zrelog.Event
 }
 

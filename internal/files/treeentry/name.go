@@ -7,7 +7,7 @@ import (
 )
 
 // Refusal is the result of a link or a hidden name at a receiver that does not accept them.
-const Refusal = "refused: hidden files and links need zyre receive --archive, of a release after 0.6.0"
+const Refusal = "refused: hidden files and links need zyre receive --archive"
 
 // IsHidden reports whether a plain inbox rejects a slash-separated name because FILEMQ reserves it: a segment
 // begins with a dot, or the name ends in .ln.

@@ -100,7 +100,7 @@ func (m *Map) forgetDeleted(e *Entry) {
 		}
 		return
 	}
-	// All releases tolerate 10% more, and then evict down to the limit, so that their digests match.
+	// All members tolerate 10% more, and then evict down to the limit, so that their digests match.
 	if m.deleted <= m.limits.Deleted+m.limits.Deleted/10 {
 		return
 	}

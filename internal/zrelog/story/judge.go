@@ -74,8 +74,8 @@ func (s *Story) trusted() map[*node]bool {
 	return trusted
 }
 
-// lasting returns how long a view remains valid. Nodes of earlier versions do not report that a
-// silent peer has recovered, but after a while it has either recovered or exited.
+// lasting returns how long a view remains valid. A stored log may lack the record that a silent
+// peer has recovered, but after a while it has either recovered or exited.
 func (s *Story) lasting(v view) int64 {
 	if v.state == Silent || v.state == Quiet {
 		return int64(expired)

@@ -35,7 +35,7 @@ func TestBoundEntriesAreSentAgainOnlyAfterAChange(t *testing.T) {
 		check.Equal(t, step.commands, keys, step.keys)
 	}
 	_, keys := s.respond("")
-	check.Equal(t, "for an earlier release", keys, "abc")
+	check.Equal(t, "for a caller without a version", keys, "abc")
 }
 
 func TestAResponseThatOmitsALargeValueHasNoBoundVersion(t *testing.T) {

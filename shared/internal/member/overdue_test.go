@@ -69,7 +69,7 @@ func TestOverdueKeysAreSentInTheFirstAnswer(t *testing.T) {
 		question Question
 		want     string
 	}{
-		"older release": {Question{Digests: some}, "a b"},
+		"without STATE": {Question{Digests: some}, "a b"},
 		"first answer":  {Question{Digests: some, TakesState: true, member: &member{}}, "a+left b+left"},
 		"with rules":    {Question{Digests: some, HasRules: true}, "a"},
 		"empty caller":  {Question{}, ""},

@@ -23,8 +23,8 @@
 // other programs must then read the log with client_encoding=SQL_ASCII. Open does not create a log
 // in any other encoding, such as EUC_JP.
 //
-// A log that a release before 0.2.0 created keeps converting text between its original client and
-// database encodings, and Open warns about this. To fix it, start a new log in another schema.
+// If an existing log converts text between its original client and database encodings, it keeps
+// doing so, and Open warns about this. To fix it, start a new log in another schema.
 //
 // # Durability
 //

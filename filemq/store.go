@@ -39,7 +39,7 @@ type SHA1 = engine.SHA1
 //	String() string // returns 64 lower-case hex digits
 type SHA256 = engine.SHA256
 
-// Unknown, which is -1, is the Size of a file whose size the server did not send.
+// Unknown is the Size of a file whose size the server did not send. Its value is -1.
 const Unknown = engine.Unknown
 
 // Revision identifies a state of a store, and increases with each change. Revisions are not comparable

@@ -30,8 +30,8 @@ type Letter struct {
 	Member string
 }
 
-// Unordered, which is "*", is the value of [Letter.Lane] for letters whose order does not matter. They can
-// arrive sooner, because several of them are sent concurrently.
+// Unordered is the value of [Letter.Lane] for letters whose order does not matter. They can arrive
+// sooner, because several of them are sent concurrently. Its value is "*".
 const Unordered = box.Unordered
 
 // Errors returned by a Box and by Add.

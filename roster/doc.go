@@ -17,8 +17,7 @@
 // owner's directory. A node running from that directory distributes the change within a second, and
 // [Sync] reports which members have received it. A member that was offline receives the change when it
 // connects to a member that is in both the old and the new roster. Until then, the outdated member
-// still trusts removed members. It accepts a new member that dials it and presents the newer roster, if
-// both run release 0.5.0 or later.
+// still trusts removed members. It accepts a new member that dials it and presents the newer roster.
 //
 // If a node cannot save a new roster, it still enforces that roster, reports the error in its log
 // and to the owner, and retries every second.
@@ -53,8 +52,7 @@
 // A zyre command does not use the default roster directory if it is given an empty --roster=, or
 // --cert, --allow, --secret-file or their environment variables. The command then prints a notice.
 // "zyre demo", "zyre bench" and "zyre tester" ignore the roster, and "zyre filemq" has its own
-// flags. A release before 0.2.0 has no roster support. It can join with "--cert DIR/key --allow any",
-// but then accepts any peer.
+// flags.
 //
 // "zyre serve" and "zyre inbox" normally exit with an error if the member lacks the serve
 // permission. If the member has no peers yet and is not the owner, its rules might be outdated. The

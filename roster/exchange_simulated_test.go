@@ -89,7 +89,7 @@ func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
 		owner.Stop()
 		gw.Stop()
 		lamp := addDevice(lan, "lamp", mesh.Config("lamp"))
-		newcomer := addDevice(lan, "new", mesh.Unchecked("new")) // like release 0.4.0, it does not present its roster
+		newcomer := addDevice(lan, "new", mesh.Unchecked("new")) // it does not present its roster
 		time.Sleep(time.Minute)
 		if !lamp.sees(lost) || lamp.sees(newcomer) {
 			t.Fatal("the device that was off knows of the changes")

@@ -114,7 +114,7 @@ func (j *joiner) ask(ctx context.Context, mesh *service.Mesh, inviter curve.Key,
 		err = errors.New("the inviter's roster cannot be used: it was not signed by the owner who issued the code")
 	case !listed:
 		err = errRemoved
-	case !j.fits(self.Name): // release 0.5.0 ignores the serial of an unconfirmed key
+	case !j.fits(self.Name):
 		err = errors.New(j.describeCopy(self.Name))
 	}
 	return r, zyre.Identity(self), err

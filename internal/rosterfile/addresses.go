@@ -17,9 +17,8 @@ import (
 )
 
 const (
-	// addressFile caches where other members were reached. Its name is hidden because earlier
-	// releases leave it behind in "roster leave", and refuse to join in a directory with unknown
-	// files unless those are hidden.
+	// addressFile caches where other members were reached. Its name is hidden, so that a directory
+	// in which it is left behind still counts as vacant.
 	addressFile = ".addresses"
 	// addressMagic and addressVersion form the first line.
 	addressMagic   = "zyre-addresses "

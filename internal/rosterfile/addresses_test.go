@@ -156,7 +156,7 @@ func TestLeaveRemovesAddresses(t *testing.T) {
 		t.Errorf("the directory is left: %v", err)
 	}
 	if !textfile.IsLeftover(addressFile) {
-		t.Error("an earlier release would refuse to join in a directory with this file")
+		t.Error("a directory with this file would not count as vacant")
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// invitationsFile starts with a dot, so that release 0.4.0 and earlier ignore it in a vacant directory.
+	// invitationsFile starts with a dot, so that a directory in which it is left behind still counts as vacant.
 	invitationsFile    = ".invitations"
 	invitationsVersion = 1
 	// maxInvitations limits the size of that file, in bytes.
@@ -73,7 +73,7 @@ type invitations struct {
 	text []byte // the file that was read or written
 }
 
-// storedInvitations is the content of invitationsFile. Ended is a separate list, which release 0.5.0 ignores.
+// storedInvitations is the content of invitationsFile.
 type storedInvitations struct {
 	Version int           `json:"version"`
 	Open    []*Invitation `json:"invitations"`

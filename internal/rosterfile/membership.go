@@ -93,7 +93,7 @@ func (d Dir) saveCert(cert *curve.Cert) error {
 }
 
 // SaveSerial records the serial with which cert has joined. A name does not show where its prefix ends.
-// The serial is metadata of the public certificate, which all releases ignore.
+// The serial is metadata of the public certificate.
 func (d Dir) SaveSerial(cert *curve.Cert, serial string) error {
 	cert, err := cert.WithMetadata(serialEntry, serial)
 	if err != nil {

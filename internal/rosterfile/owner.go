@@ -147,8 +147,7 @@ func (d Dir) setUnconfirmed(key curve.Key, is bool) error {
 	}
 	var text []byte
 	for _, k := range keys {
-		// Without the indent, release 0.4.0 takes a key that starts with "curve" for a certificate.
-		text = append(text, " "+k.String()+"\n"...)
+		text = append(text, k.String()+"\n"...)
 	}
 	return disk.SaveBytes(d.path(unconfirmedFile), 0o600, text)
 }

@@ -66,11 +66,13 @@ type Comparison struct {
 }
 
 // Compare compares a member with the standing offers. Without any, it cannot be known to be up to date,
-// because the offers of earlier releases are not recorded. It marks the offers that the member shows to be outdated.
+// because a recorder may not have met their publishers. It marks the offers that the member shows to be outdated.
 func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 	doubt := e.Unknown()
 	switch {
 	case len(e.Inboxes) == 0, doubt == UnknownOrder, doubt == UnknownRecorder, doubt == UnknownOutdated:
+		return Comparison{Lag: engine.UnknownLag}
+	case slices.ContainsFunc(e.Inboxes, rollout.Snapshot.IsTooOld):
 		return Comparison{Lag: engine.UnknownLag}
 	case e.Fallback != "" && e.runs(e.Fallback):
 		c = Comparison{Lag: engine.Behind, Reason: "it has fallen back to " + engine.CleanLabel(e.Fallback)}

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ignored returns a conflict with the text that release 0.6.0 has recorded.
+// ignored returns a conflict with the text that stored records have.
 func ignored(digest, why string) engine.Item {
 	reason := "conflict: the receiver keeps its copy, " + why + "; to replace it, publish again without --stay, or with --force"
 	return engine.Item{File: engine.File{Name: "fw", SHA256: digest}, State: engine.Refused, NotStored: true, Reason: reason}
@@ -27,6 +27,12 @@ func repeated(o *rollout.StandingOffer, _ *Entry) { o.Files[0].Repeated = "A:4" 
 
 func unchecked(o *rollout.StandingOffer, _ *Entry) { o.Files[0].IsUnchecked = true }
 
+// full fills the snapshot, so that it has no room for stamps.
+func full(_ *rollout.StandingOffer, e *Entry) {
+	other := engine.Item{File: engine.File{Name: strings.Repeat("x", rollout.MaxSnapshot-1000)}}
+	e.Inboxes[0].Files = append(e.Inboxes[0].Files, other)
+}
+
 func suspect(_ *rollout.StandingOffer, e *Entry) {
 	e.Suspect = "1.0"
 	e.Inboxes[0].Running = "1.0"
@@ -35,7 +41,8 @@ func suspect(_ *rollout.StandingOffer, e *Entry) {
 func TestCompareWithAnOffer(t *testing.T) {
 	fw := func(digest string) engine.File { return engine.File{Name: "fw", SHA256: digest} }
 	has := func(digest string, seen engine.History) engine.Item {
-		return engine.Item{File: fw(digest), State: engine.OK, Seen: seen}
+		last := seen[strings.LastIndex(string(seen), " ")+1:]
+		return engine.Item{File: fw(digest), State: engine.OK, Seen: seen, Stamp: engine.Stamp(last)}
 	}
 	const newer, unordered = "which comes from a newer publication", "because that version may be newer"
 	type items = []engine.Item
@@ -51,47 +58,49 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"older":            {items{has("1", "A:1")}, nil, engine.Behind},
 		"hotfix":           {items{has("3", "A:2 B:1")}, nil, engine.UpToDate},
 		"unordered":        {items{has("3", "A:1 B:1")}, nil, engine.Behind},
-		"not arrived":      {items{{File: fw("1"), State: engine.OK, Seen: "A:2", Next: "2"}}, nil, engine.Behind},
-		"never run":        {items{{File: fw("2"), State: engine.Stored, Seen: "A:2"}}, nil, engine.Behind},
-		"reinstalling":     {items{{File: fw("2"), State: engine.Waiting, Installed: engine.Version{SHA256: "2"}}}, nil, engine.UpToDate},
+		"not arrived":      {items{{File: fw("1"), State: engine.OK, Seen: "A:2", Stamp: "A:2", Next: "2"}}, nil, engine.Behind},
+		"never run":        {items{{File: fw("2"), State: engine.Stored, Seen: "A:2", Stamp: "A:2"}}, nil, engine.Behind},
+		"reinstalling":     {items{{File: fw("2"), State: engine.Waiting, Stamp: "A:2", Installed: engine.Version{SHA256: "2"}}}, nil, engine.UpToDate},
 		"published again":  {items{has("3", "A:1 B:1"), ignored("2", newer)}, nil, engine.Behind},
-		"0.6.0, older":     {items{has("1", "")}, nil, engine.Behind},
-		"0.6.0, other":     {items{has("3", "")}, nil, engine.UnknownLag},
-		"0.6.0, hotfix":    {items{has("3", ""), ignored("2", newer)}, nil, engine.UpToDate},
-		"0.6.0, unordered": {items{has("3", ""), ignored("2", unordered)}, nil, engine.Behind},
+		"too old":          {items{has("2", "")}, nil, engine.UnknownLag},
+		"too old, hotfix":  {items{{File: fw("3"), State: engine.OK, Seen: "A:3"}}, nil, engine.UnknownLag},
+		"too old, deleted": {items{ignored("2", newer)}, nil, engine.UnknownLag},
+		"full, installed":  {items{has("2", "")}, full, engine.UpToDate},
+		"full, older":      {items{has("1", "")}, full, engine.Behind},
+		"full, other":      {items{has("3", "")}, full, engine.UnknownLag},
+		"full, hotfix":     {items{has("3", ""), ignored("2", newer)}, full, engine.UnknownLag},
+		"full, unordered":  {items{has("3", ""), ignored("2", unordered)}, full, engine.Behind},
 		"expired offer":    {items{has("2", "A:2"), ignored("9", unordered)}, nil, engine.UnknownLag},
 		"unrecorded offer": {
 			items{has("2", "A:2"), ignored("9", unordered)}, func(_ *rollout.StandingOffer, e *Entry) { e.Contested = true }, engine.Behind,
 		},
 		"without a command": {
-			items{{File: fw("2"), State: engine.Stored}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Command = false }, engine.UpToDate,
+			items{{File: fw("2"), State: engine.Stored, Stamp: "A:2"}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Command = false }, engine.UpToDate,
 		},
 		"its role":           {nil, func(o *rollout.StandingOffer, _ *Entry) { o.Role = "Sensor" }, engine.Behind},
 		"other role":         {nil, func(o *rollout.StandingOffer, _ *Entry) { o.Role = "lamp" }, engine.UpToDate},
 		"expected":           {nil, func(o *rollout.StandingOffer, _ *Entry) { o.Expect = []string{"LAMP"} }, engine.Behind},
 		"not expected":       {nil, func(o *rollout.StandingOffer, _ *Entry) { o.Expect = []string{"door"} }, engine.UpToDate},
-		"no longer selected": {items{ignored("2", unordered)}, func(o *rollout.StandingOffer, _ *Entry) { o.Role = "door" }, engine.UpToDate},
+		"no longer selected": {items{has("3", "B:1"), ignored("2", unordered)}, func(o *rollout.StandingOffer, _ *Entry) { o.Role = "door" }, engine.UpToDate},
 		"in another of its groups": {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) {
 			o.Files = append(o.Files, engine.Target{File: engine.File{Group: "red", Name: "fw"}})
 		}, engine.UpToDate},
 		"for a group":     {nil, inGroup, engine.UnknownLag},
-		"in that group":   {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}}}, inGroup, engine.Behind},
+		"in that group":   {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}, Seen: "A:1", Stamp: "A:1"}}, inGroup, engine.Behind},
 		"hidden":          {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},
 		"others hidden":   {items{{}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.Behind},
 		"large inbox":     {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Omitted = 1 }, engine.UnknownLag},
 		"large offer":     {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) { o.Omitted = true }, engine.UnknownLag},
 		"outdated":        {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Outdated = true }, engine.UnknownLag},
 		"dead receiver":   {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Online = true }, engine.UnknownLag},
-		"0.7.0, paused":   {items{ignored("2", newer)}, restored, engine.UnknownLag},
-		"0.7.0, reused":   {items{has("3", "A:2")}, nil, engine.UnknownLag},
-		"0.7.0, missed":   {items{has("3", "A:3")}, repeated, engine.UnknownLag},
-		"0.6.0, missed":   {items{has("3", ""), ignored("2", newer)}, repeated, engine.UnknownLag},
+		"forgotten":       {items{has("3", "A:3")}, restored, engine.UnknownLag},
+		"reused number":   {items{has("3", "A:2")}, nil, engine.UnknownLag},
+		"missed rollback": {items{has("3", "A:3")}, repeated, engine.UnknownLag},
 		"unchecked":       {items{has("3", "A:5")}, unchecked, engine.UnknownLag},
-		"0.6.0, no check": {items{has("3", ""), ignored("2", newer)}, unchecked, engine.UnknownLag},
 		"needs no check":  {items{has("2", "A:2")}, unchecked, engine.UpToDate},
 		"later hotfix":    {items{has("3", "A:5")}, repeated, engine.UpToDate},
 		"factory image":   {items{has("2", "A:2")}, suspect, engine.UnknownLag},
-		"as labeled":      {items{{File: fw("2"), State: engine.OK, Label: "1.0"}}, suspect, engine.UpToDate},
+		"as labeled":      {items{{File: fw("2"), State: engine.OK, Stamp: "A:2", Label: "1.0"}}, suspect, engine.UpToDate},
 		"repaired since":  {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Fallback = "1.0" }, engine.UpToDate},
 	} {
 		offer := rollout.StandingOffer{Files: []engine.Target{{File: fw("2"), Stamp: "A:2", Past: "0 1"}}}
@@ -102,20 +111,6 @@ func TestCompareWithAnOffer(t *testing.T) {
 		offers := []Offer{{StandingOffer: offer, selection: offer.SelectedWords()}}
 		check.Equal(t, name, entry.Compare(access.Member{Name: "lamp", Roles: []string{"sensor"}}, offers).Lag, c.want)
 		check.Equal(t, name+": failures", entry.Failures(), 0)
-	}
-}
-
-func TestARecorderOfAnEarlierReleaseHidesNothing(t *testing.T) {
-	position := rollout.Position{Run: "A", Number: 1}
-	released, current := reportOf("1", 2e9, position), reportOf("1", 1e9, position)
-	current.Inboxes[0].Files[0].Seen = "A:1"
-	current.Fallback = "0"
-	current.Inboxes[0].Fallback = engine.Behind
-	for _, entries := range [][]Entry{{released, current}, {current, released}} {
-		merged := merge(entries)
-		check.Equal(t, "the doubt", merged.Unknown(), "")
-		check.Equal(t, "the history", merged.Inboxes[0].Files[0].Seen, "A:1")
-		check.Equal(t, "the fallback", merged.Fallback, "0")
 	}
 }
 
@@ -162,7 +157,6 @@ func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
 			"last":     {Files: []engine.Target{{Account: engine.Account{Last: engine.History(text(32 * 49))}}}},
 			"repeated": {Files: []engine.Target{{Repeated: engine.History(text(32 * 49))}}},
 			"contents": {Files: []engine.Target{{Account: engine.Account{Contents: text(16 * 17)}}}},
-			"suspects": {Files: []engine.Target{{Account: engine.Account{Suspects: text(16 * 17)}}}},
 			"label":    {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
 		} {
 			entry := Entry{Offers: []rollout.StandingOffer{o}}

@@ -34,10 +34,10 @@ A recorder also learns the standing offers (zyre publish --stay). --all then
 shows a device as behind if it lacks an offered version or has fallen back, and
 names the offers that have stopped or are gone.
 
-You see only the files that you are allowed to publish to a receiver. Receivers
-before release 0.3.0 are listed without files. The exit code is 1 if there is
-neither a receiver nor a recorder, if a receiver that is online does not answer,
-or if none of the recorders does.`
+You see only the files that you are allowed to publish to a receiver. Chats and
+other programs are listed without files. The exit code is 1 if there is neither
+a receiver nor a recorder, if a receiver that is online does not answer, or if
+none of the recorders does.`
 
 // NewCommand returns the command "inventory".
 func NewCommand() *cobra.Command {

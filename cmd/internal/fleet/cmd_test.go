@@ -49,7 +49,7 @@ func TestFleetMetrics(t *testing.T) {
 		{Key: curve.Key{1}, Name: "gw"}, {Key: curve.Key{2}, Name: `la"mp`, Roles: []string{"a", "b"}}, {Key: curve.Key{3}, Name: "new"},
 		{Key: curve.Key{4}, Name: "ok"}, {Key: curve.Key{5}, Name: "full"},
 	}, nil, nil)
-	files := []engine.Item{{State: engine.Failed}, {State: engine.Refused}, {State: engine.OK}, {State: engine.Waiting}}
+	files := []engine.Item{{State: engine.Failed}, {State: engine.Refused}, {State: engine.OK, Stamp: "A:1"}, {State: engine.Waiting}}
 	run := rollout.Position{Run: "A"}
 	page := fleetMetrics(access.NewGuard(zyre.ID{}, curve.Key{1}, policy, nil), map[curve.Key]Entry{
 		{2}: {Seen: Moment{Unix: 1e9}, Inboxes: []rollout.Snapshot{{Position: run, Inventory: rollout.Inventory{Files: files}}}},

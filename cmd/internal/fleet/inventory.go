@@ -161,7 +161,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	if !rollout.KeepsOrder(p) {
 		d.Unsupported = true
 		d.Unknown = UnknownRelease
-		d.Error = "cannot list its files: it is a release of zyre before 0.3.0, or another program"
+		d.Error = "cannot list its files: it does not run zyre receive of release 0.9.0 or later"
 		return d
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -176,7 +176,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	d.Hidden = inventory.Hidden
 	d.Running = inventory.Running
 	d.Unknown = unknownInInventory(&inventory)
-	if err == nil && !rollout.ListsFailures(p) {
+	if isTooOld := !rollout.ListsFailures(p) || engine.LacksStamps(inventory.Files); err == nil && isTooOld {
 		d.Unknown = cmp.Or(d.Unknown, UnknownRelease)
 	}
 	for _, item := range inventory.Files {
@@ -240,7 +240,7 @@ func (d *device) print(out *console.Printer) {
 	}
 	switch {
 	case d.Missing && d.Unsupported:
-		out.Linef("  version unknown: releases up to 0.4.0 do not report to a recorder")
+		out.Linef("  version unknown: it is too old to report to a recorder; upgrade it to 0.9.0 or later")
 	case d.Missing && !d.Recorded:
 	case d.Error != "" && !d.Missing:
 		out.Linef("  %s", console.Escape(d.Error))

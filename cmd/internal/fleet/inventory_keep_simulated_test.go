@@ -208,16 +208,16 @@ func TestRecorderCostsAnIdleLeafNothing(t *testing.T) {
 	})
 }
 
-func TestReleasedDeviceHasAnUnknownVersion(t *testing.T) {
+func TestADeviceWithoutSnapshotsHasAnUnknownVersion(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		f.recorder("gw1")
 		lamp := f.device("lamp")
 		f.publish("fw", "1.0")
 		lamp.Stop()
-		released := f.deviceConfig("lamp")
-		released.Groups = []string{rollout.OrdersGroup}
+		cfg := f.deviceConfig("lamp")
+		cfg.Groups = []string{rollout.OrdersGroup}
 		var calls atomic.Int64
-		f.start(released, fakeReceiver(&calls, func(int64) string { return "{}" })).Stop()
+		f.start(cfg, fakeReceiver(&calls, func(int64) string { return "{}" })).Stop()
 		left := time.Now()
 		wantSeen(t, f.wantFiles("owner", "lamp", ""), left, 2*time.Second)
 		if text, _ := f.list(f.Config("owner"), false); !strings.Contains(text, "version unknown") {

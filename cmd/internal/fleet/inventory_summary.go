@@ -242,7 +242,7 @@ func (row *summaryRow) addDevice(d *device) {
 func briefly(reason Unknown) string {
 	switch reason {
 	case UnknownRelease:
-		return "release 0.5.0 or earlier"
+		return "too old, upgrade it to 0.9.0 or later"
 	case UnknownHidden:
 		return "some files are hidden"
 	}

@@ -31,7 +31,7 @@ func (c *warningCounter) Write(line []byte) (int, error) {
 }
 
 func TestAnIncompleteRecordIsUnknown(t *testing.T) {
-	const healthy = `{"run":"A","files":[{"name":"fw","state":"ok"}]`
+	const healthy = `{"run":"A","files":[{"name":"fw","state":"ok","publication":"A:1"}]`
 	always := func(answer string) func(int64) string { return func(int64) string { return answer } }
 	for _, c := range []struct {
 		name      string
@@ -46,7 +46,8 @@ func TestAnIncompleteRecordIsUnknown(t *testing.T) {
 		{"too many changes", func(n int64) string { return fmt.Sprintf(`%s,"number":%d}`, healthy, n) }, 1, UnknownOutdated},
 		{"a malformed change", func(n int64) string { return healthy + map[bool]string{true: "}"}[n == 1] }, 1, UnknownOutdated},
 		{"no valid answer", always("["), 1, UnknownOutdated},
-		{"release 0.5.0", always(`{"files":[{"name":"fw","state":"ok"}]}`), 1, UnknownRelease},
+		{"no position", always(`{"files":[]}`), 1, UnknownRelease},
+		{"no stamp", always(`{"run":"A","files":[{"name":"fw","state":"ok"}]}`), 1, UnknownRelease},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {

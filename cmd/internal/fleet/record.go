@@ -55,8 +55,6 @@ type Entry struct {
 	// Outdated means that a receiver was connected, but its latest state has not arrived.
 	Outdated bool `json:"outdated,omitempty"`
 
-	// The remaining fields are sent only for a standingRequest.
-
 	Offers   []rollout.StandingOffer `json:"offers,omitempty"`
 	Fallback string                  `json:"fallback,omitempty"` // the running version, if the member has fallen back to it
 	Suspect  string                  `json:"suspect,omitempty"`  // likewise, if it may have
@@ -143,12 +141,7 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		return nil, service.ErrBusy
 	}
 	defer end()
-	var req rollout.StandingRequest
-	_ = json.Unmarshal(call.Body, &req) // Releases up to 0.6.0 send nothing, and accept only smaller entries.
 	fleet := r.fleetWith(func(offers []rollout.StandingOffer) []rollout.StandingOffer {
-		if !req.Standing {
-			return nil
-		}
 		return rollout.OffersAllowedFor(offers, r.guard.Policy(), call.CallerKey)
 	})
 	for key, entry := range fleet {
@@ -159,11 +152,11 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		for i, inbox := range entry.Inboxes {
 			entry.Inboxes[i] = inbox.ShownTo(r.guard.Policy(), call.CallerKey)
 		}
-		entry.Contested = entry.Contested && req.Standing && len(entry.unordered()) > 0
-		if !req.Standing || !entry.runs(entry.Fallback) {
+		entry.Contested = entry.Contested && len(entry.unordered()) > 0
+		if !entry.runs(entry.Fallback) {
 			entry.Fallback = ""
 		}
-		if !req.Standing || !entry.runs(entry.Suspect) {
+		if !entry.runs(entry.Suspect) {
 			entry.Suspect = ""
 		}
 		if err := call.Send(ctx, append(rollout.Encode(entry), '\n')); err != nil {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 )
 
@@ -86,8 +85,6 @@ func (e *Entry) supersedes(other *Entry) bool {
 		return !other.hasLaterInbox(e)
 	case e.hasPositionsOf(other) && e.visible() != other.visible():
 		return e.visible() > other.visible() // without rules, receive --from may exclude one recorder
-	case e.hasFilesOf(other) && e.hasPositions() != other.hasPositions():
-		return e.hasPositions() // the other recorder is an earlier release
 	case e.Listed.isComparable(other.Listed):
 		return e.Listed.isAfter(other.Listed)
 	}
@@ -117,41 +114,18 @@ func (e *Entry) hasPositionsOf(other *Entry) bool {
 	return isSame
 }
 
-// visible counts the files, their histories and the running versions that e shows.
+// visible counts the files and the running versions that e shows.
 func (e *Entry) visible() (n int) {
 	for i := range e.Inboxes {
 		n += len(e.Inboxes[i].Files) + min(len(e.Inboxes[i].Running), 1)
-		for _, item := range e.Inboxes[i].Files {
-			n += min(len(item.Seen), 1) + min(len(item.Stamp), 1)
-		}
 	}
 	return n
 }
 
-// hasFilesOf reports whether both entries show the same, so that their order does not matter. It ignores
-// what a recorder of release 0.5.0 removes, if one of them may be from such a recorder.
+// hasFilesOf reports whether both entries show the same, so that their order does not matter.
 func (e *Entry) hasFilesOf(other *Entry) bool {
-	isExact := e.hasPositions() && other.hasPositions()
-	return bytes.Equal(e.shown(isExact), other.shown(isExact))
-}
-
-func (e *Entry) shown(isExact bool) (text []byte) {
-	for _, s := range e.Inboxes {
-		s.Files = slices.Clone(s.Files)
-		for i, item := range s.Files {
-			s.Files[i] = rollout.WithoutOrder(item) // a recorder of release 0.6.0 removes it
-		}
-		if isExact {
-			s.Position = rollout.Position{}
-			s.Fallback = engine.UpToDate // a recorder of release 0.7.0 removes it
-			text = append(text, rollout.Encode(s)...)
-			continue
-		}
-		for _, item := range s.Files {
-			item.NotStored = false
-			text = append(text, rollout.Encode(item)...)
-		}
-		text = append(text, rollout.Encode([]int{s.Hidden, s.Omitted})...)
-	}
-	return text
+	return slices.EqualFunc(e.Inboxes, other.Inboxes, func(a, b rollout.Snapshot) bool {
+		a.Position = b.Position
+		return bytes.Equal(rollout.Encode(a), rollout.Encode(b))
+	})
 }

@@ -11,7 +11,7 @@ import (
 
 // reportOf returns the entry of a recorder that has restarted since it got a version at a time of its clock.
 func reportOf(version string, unix int64, p rollout.Position) Entry {
-	files := []engine.Item{{Label: version, State: engine.OK}}
+	files := []engine.Item{{Label: version, State: engine.OK, Stamp: "A:1"}}
 	return Entry{Seen: Moment{Unix: unix}, Listed: Moment{Unix: unix}, Inboxes: []rollout.Snapshot{{Position: p, Inventory: rollout.Inventory{Files: files}}}}
 }
 
@@ -25,7 +25,7 @@ func aged(e Entry, age time.Duration) Entry {
 func TestMergeOrdersReportsWithoutWallClocks(t *testing.T) {
 	a1, a2 := rollout.Position{Run: "A", Number: 1}, rollout.Position{Run: "A", Number: 2}
 	old := reportOf("old", 2e9, a2) // its clock is ahead
-	released := reportOf("old", 2e9, rollout.Position{})
+	withoutPosition := reportOf("old", 2e9, rollout.Position{})
 	current := reportOf("new", 1e9, rollout.Position{Run: "B"})
 	current.Current = true
 	hidden := reportOf("", 3e9, a2)
@@ -44,8 +44,8 @@ func TestMergeOrdersReportsWithoutWallClocks(t *testing.T) {
 		{"but running recorders", aged(old, time.Hour), aged(reportOf("new", 1e9, rollout.Position{Run: "C"}), time.Minute), "new", ""},
 		{"but a connected device", old, current, "new", ""},
 		{"an answer that arrived late", aged(reportOf("old", 1e9, a1), time.Minute), aged(reportOf("new", 1e9, a2), time.Hour), "new", ""},
-		{"a released device", released, reportOf("new", 1e9, rollout.Position{}), "old", UnknownOrder},
-		{"a released recorder", released, reportOf("old", 1e9, a1), "old", ""},
+		{"stored records without positions", withoutPosition, reportOf("new", 1e9, rollout.Position{}), "old", UnknownOrder},
+		{"the same files in such a record", withoutPosition, reportOf("old", 3e9, a1), "old", ""},
 		{"a recorder that may see less", old, hidden, "old", ""},
 		{"a recorder that has never seen it", old, Entry{}, "old", ""},
 		{"a visit without a report", old, unanswered, "old", UnknownOutdated},

@@ -91,7 +91,7 @@ type session struct {
 	entered time.Time
 	// isBehind means that it has a receiver whose state may differ from the record. It is guarded by Recorder.mu.
 	isBehind bool
-	// isUnrecorded means that it publishes files without describing an offer, as releases up to 0.6.0 do.
+	// isUnrecorded means that it publishes files without describing an offer, as publish does without --stay.
 	isUnrecorded bool
 }
 
@@ -243,7 +243,7 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 	case slices.Contains(peer.Groups, rollout.StandingGroup):
 		r.work.Go(func() { r.watch(ctx, alive, s, r.followOffer) })
 	case part == rollout.Stores || part == rollout.Runs:
-		// An earlier release reports no changes, so whatever is recorded may become wrong.
+		// It is too old to report changes, so whatever is recorded may become wrong.
 		s.member.replaceInboxes(nil, now)
 	}
 }

@@ -164,7 +164,7 @@ func (m *member) followVersion(s *rollout.Snapshot) {
 func (m *member) fallback(lag engine.Lag) string {
 	for _, t := range m.trails {
 		isCurrent := func(s rollout.Snapshot) bool {
-			// A device that reports stamps has its own trail, which may know what this one only suspects.
+			// A device that still has its files also has its own trail, which may know what this one only suspects.
 			knowsBetter := lag == engine.UnknownLag && slices.ContainsFunc(s.Files, func(item engine.Item) bool { return item.Stamp != "" })
 			return !knowsBetter && s.Running == t.Running && engine.Tag(s.Inbox) == t.Inbox
 		}

@@ -32,7 +32,7 @@ func (u Unknown) Explain() string {
 	case UnknownRecorder:
 		return "a recorder that did not answer may have a newer report"
 	case UnknownRelease:
-		return "a failed update may not be listed, because the device or its recorder runs release 0.5.0 or earlier"
+		return "the device or its recorder is too old: upgrade it to 0.9.0 or later"
 	case UnknownOutdated:
 		return "a receiver of the device has not reported its latest state"
 	case UnknownHidden:
@@ -92,7 +92,7 @@ func unknownInSnapshot(s *rollout.Snapshot, isCurrent bool) Unknown {
 		return UnknownLimit
 	case u != "":
 		return u
-	case s.Run == "":
+	case s.Run == "", s.IsTooOld():
 		return UnknownRelease
 	}
 	for i := range s.Files {

@@ -160,9 +160,9 @@ func TestAFileIsReplacedOnlyAfterItsCommand(t *testing.T) {
 	r.Want("got version 2\n")
 }
 
-// newEarlierReceive returns a command that receives as earlier releases do, without answering
-// queries.
-func newEarlierReceive() *cobra.Command {
+// newPlainReceive returns a command that receives as a program that uses package content does, without
+// answering queries.
+func newPlainReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
@@ -181,7 +181,7 @@ func newEarlierReceive() *cobra.Command {
 	return cmd
 }
 
-func TestExpectCountsEarlierReceivers(t *testing.T) {
+func TestExpectCountsReceiversThatAnswerNoQueries(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return
 	}
@@ -194,7 +194,7 @@ func TestExpectCountsEarlierReceivers(t *testing.T) {
 			defer running.Wait()
 			defer cancel()
 			args := clitest.OnLoopback(port, append([]string{"receive", t.TempDir(), "--name", "old"}, group...)...)
-			running.Go(func() { cli.Run(ctx, clitest.Root(newEarlierReceive)(), args, nil, io.Discard, io.Discard) })
+			running.Go(func() { cli.Run(ctx, clitest.Root(newPlainReceive)(), args, nil, io.Discard, io.Discard) })
 			expect := append([]string{"--expect", "old", "--name", "gw"}, group...)
 			small := clitest.WriteFile(t, "fw", "v1")
 			clitest.WantPublish(t, port, append(expect, small), cli.ExitOK, "confirmed by 1 device")

@@ -23,7 +23,7 @@ import (
 )
 
 // notMirrored is the failure of a receiver that has not consented to deletions.
-const notMirrored = "it deletes nothing: --mirror needs zyre receive --archive, of a release after 0.7.0"
+const notMirrored = "it deletes nothing: --mirror needs zyre receive --archive, of release 0.9.0 or later"
 
 // retryBackoff is the delay before a receiver that has not answered is asked again. It may be starting or busy.
 var retryBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 30 * time.Second}

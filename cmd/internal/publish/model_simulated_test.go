@@ -26,7 +26,7 @@ func randomText(seed byte, size int) string {
 	return string(data)
 }
 
-// A resultsModel publishes files to receivers that may be old, full, cut off, restarted or switched off.
+// A resultsModel publishes files to receivers that may be unable to report, full, cut off, restarted or switched off.
 type resultsModel struct {
 	*publishScene
 	rng       *rand.Rand
@@ -36,10 +36,10 @@ type resultsModel struct {
 
 type modelReceiver struct {
 	*sceneHost
-	name           string
-	isOld, isFull  bool
-	mayLoseReports bool // it has crashed, so it may have more than it has reported
-	isOff          bool
+	name            string
+	isPlain, isFull bool
+	mayLoseReports  bool // it has crashed, so it may have more than it has reported
+	isOff           bool
 }
 
 func TestReportedResultsMatchTheInboxes(t *testing.T) {
@@ -75,13 +75,13 @@ func (m *resultsModel) populate() {
 		m.write(name, m.files[name])
 	}
 	for i := range 3 {
-		r := &modelReceiver{name: fmt.Sprint("r", i), isOld: i > 0 && m.rng.IntN(2) == 0, isFull: m.rng.IntN(3) == 0}
+		r := &modelReceiver{name: fmt.Sprint("r", i), isPlain: i > 0 && m.rng.IntN(2) == 0, isFull: m.rng.IntN(3) == 0}
 		room := int64(1 << 30)
 		if r.isFull {
 			room = 150_000
 		}
-		if r.isOld {
-			r.sceneHost = m.startOld(r.name, dirstore.Room{Folder: room})
+		if r.isPlain {
+			r.sceneHost = m.startPlain(r.name, dirstore.Room{Folder: room})
 		} else {
 			r.sceneHost = m.start(r.name, fmt.Sprint("receive DIR --max-inbox ", room))
 		}
@@ -111,7 +111,7 @@ func (m *resultsModel) disturb(p *sceneHost) {
 			r.mayLoseReports = true
 		case 3:
 			r.Stop()
-			r.mayLoseReports = r.isOld
+			r.mayLoseReports = r.isPlain
 			r.isOff = true
 		}
 	}
@@ -148,7 +148,7 @@ func (m *resultsModel) checkPlain(p *sceneHost, code int) {
 		check.Equal(m.t, r.name+" lacks files", isBlamed, r.isFull || r.isOff)
 		if failure := regexp.MustCompile(r.name + ` \w+ \w+ not store run/(\w+)(.*)`).FindStringSubmatch(output); failure != nil {
 			check.Equal(m.t, "the size of the failed file at "+r.name, len(r.read(failure[1])), 0)
-			check.Equal(m.t, "the cause is named for "+r.name, strings.Contains(failure[2], "no room"), !r.isOld)
+			check.Equal(m.t, "the cause is named for "+r.name, strings.Contains(failure[2], "no room"), !r.isPlain)
 		}
 	}
 	check.Equal(m.t, "success", code == 0, copies == len(m.receivers)*len(m.files))

@@ -72,8 +72,8 @@ func (s *publishScene) start(name, line string) *sceneHost {
 	return h
 }
 
-// startOld runs a receiver that cannot report, like a program built with release 0.6.0.
-func (s *publishScene) startOld(name string, room dirstore.Room) *sceneHost {
+// startPlain runs a receiver that cannot report, like a third-party FILEMQ client.
+func (s *publishScene) startPlain(name string, room dirstore.Room) *sceneHost {
 	h := new(sceneHost)
 	h.Host = s.lan.Host(name, func(ctx context.Context, dir string) error {
 		h.dir.Store(&dir)

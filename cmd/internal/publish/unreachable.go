@@ -35,8 +35,7 @@ func (p *Job) unreached(node *zyre.Node) (sentences []string) {
 		absent = append(absent, console.NameWithID(r.Name, r.ID))
 	}
 	if len(absent) > 0 {
-		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
-			"Receivers that run a release before 0.3.0 need all TCP ports on this host to be open", waitrule.ListNodes(absent), lookup.RunDoctor))
+		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s", waitrule.ListNodes(absent), lookup.RunDoctor))
 	}
 	return sentences
 }

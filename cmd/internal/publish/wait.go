@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -51,9 +50,8 @@ func (p *Job) receivers(node *zyre.Node) waitrule.Audience {
 func (p *Job) absentReceivers(node *zyre.Node) (absent []hooks.Pending) {
 	for _, peer := range node.PeersByGroup(rollout.OffersGroup) {
 		// A selective receiver that does not want the files reports that when the tracker asks it.
-		wouldAnswer := peer.Headers[transfer.SelectiveHeader] == "" || rollout.KeepsOrder(&peer)
 		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
-		if shouldFetch := rollout.HasInbox(&peer) && wouldAnswer && isMeant; shouldFetch && p.tracker.IsAbsent(&peer) {
+		if shouldFetch := rollout.HasInbox(&peer) && isMeant; shouldFetch && p.tracker.IsAbsent(&peer) {
 			absent = append(absent, hooks.Pending{ID: peer.ID, HasHello: true, Name: peer.Name, Groups: peer.Groups})
 		}
 	}

@@ -72,7 +72,7 @@ func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engi
 	}
 	offer, err := r.fetchOffer(ctx, a)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeNotFound {
-		return nil // releases up to 0.5.0 have no such offer
+		return nil // it publishes no file, only directories
 	}
 	if offer == nil {
 		return err

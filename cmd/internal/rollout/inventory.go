@@ -31,7 +31,7 @@ type Inventory struct {
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
 	// Running is the version that the device is running, or empty if that is unknown or hidden. It is untrusted text.
 	Running string `json:"running,omitempty"`
-	// Fallback is the result of engine.Trail.Fallback on the device. Releases up to 0.7.0 omit it.
+	// Fallback is the result of engine.Trail.Fallback on the device.
 	Fallback engine.Lag `json:"fallback,omitempty"`
 
 	Arriving    int  `json:"arriving,omitempty"` // number of accepted versions that have neither arrived nor failed

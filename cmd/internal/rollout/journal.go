@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
@@ -58,7 +57,7 @@ func (r *Receiver) restore() (err error) {
 // restoreJobs opens the journal, and queues the commands that have not finished.
 func (r *Receiver) restoreJobs(delivered []engine.Delivery) (err error) {
 	delivered = slices.DeleteFunc(slices.Clone(delivered), func(d engine.Delivery) bool { return treeentry.IsLinkHex(d.File.SHA256) })
-	r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest)
+	r.journal, err = appendfile.Open[engine.JournalEntry](r.command.Inbox, JournalName, nil)
 	if err != nil {
 		return err
 	}
@@ -80,13 +79,6 @@ func (r *Receiver) restoreJobs(delivered []engine.Delivery) (err error) {
 		r.resumed = time.Now()
 	}
 	return nil
-}
-
-// withDigest sets an all-zero digest on the baseline marker, which has none. Earlier releases do
-// that when they reopen the journal, and the stored bytes should not depend on the release.
-func withDigest(entry engine.JournalEntry) engine.JournalEntry {
-	entry.SHA256 = cmp.Or(entry.SHA256, filemq.SHA256{}.String())
-	return entry
 }
 
 // persist returns once everything that the engine has decided so far would survive a power cut.

@@ -3,6 +3,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,14 +34,14 @@ func sample(t *testing.T, name string) string {
 	return string(text)
 }
 
-// released returns the table that a release reads from a journal.
+// released returns the table that release 0.2.0 reads from a journal.
 func released(t *testing.T, journal string) string {
 	t.Helper()
 	table := map[string]string{}
 	for line := range strings.Lines(journal) {
 		var entry engine.JournalEntry
 		check.NoError(t, json.Unmarshal([]byte(line), &entry))
-		table[entry.Path] = fmt.Sprintln(entry.Path, entry.Stage, withDigest(entry).SHA256, entry.Starts)
+		table[entry.Path] = fmt.Sprintln(entry.Path, entry.Stage, cmp.Or(entry.SHA256, engine.NoContent), entry.Starts)
 	}
 	return strings.Join(slices.Sorted(maps.Values(table)), "")
 }

@@ -36,8 +36,7 @@ func ListsFailures(p *zyre.Peer) bool { return slices.Contains(p.Groups, Failure
 func ReportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }
 
 // Undecided is the value of Header for a node that may become a receiver after it has started, when
-// its headers can no longer change. It then joins PartGroup. Publishers that do not know that group
-// query such a node if they expect it, and so still get the result of its command.
+// its headers can no longer change. It then joins PartGroup.
 const Undecided = "undecided"
 
 // PartGroup returns the group in which an Undecided node announces Stores or Runs.

@@ -48,8 +48,6 @@ type Request struct {
 	Run   string        `json:"run"`
 	Files []engine.File `json:"files"`
 
-	// The remaining fields are sent only to receivers that announce Orders.
-
 	Offers    []*engine.Offer `json:"offers,omitempty"`     // parallel to Files
 	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
 	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the fields above are ignored
@@ -62,7 +60,7 @@ type Request struct {
 	Snapshot bool   `json:"snapshot,omitempty"` // answer with a Snapshot
 	Known    string `json:"known,omitempty"`    // engine.Tag of the last answer; wait until there is another
 
-	// Expected means that a declined file is a failure. It is sent only to receivers in FailuresGroup.
+	// Expected means that a declined file is a failure.
 	Expected bool `json:"expected,omitempty"`
 
 	// Dirs is an offer of empty directories, and replaces all other fields. Only receivers in DirsGroup get it.
@@ -127,26 +125,16 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	}
 	req.Files = files
 	req.Run = c.runID
-	isExpected := req.Expected
-	req.Expected = req.Expected && ListsFailures(&p)
-	fetch := func() (itemsByName, error) { return c.inventory(ctx, peer) }
-	list := sync.OnceValues(fetch)
-	var unexplained []*engine.Offer // Repeating a conflict causes no further work.
-	if KeepsOrder(&p) {
-		unexplained = c.publisher.offers(files)
-	}
-	for i, offer := range unexplained {
-		vetted, err := c.publisher.vet(ctx, peer, files[i], offer, list)
-		if err != nil {
-			return err
-		}
-		req.Offers = append(req.Offers, vetted)
-	}
+	req.Offers = c.publisher.offers(files)
 	body, err := json.Marshal(req)
 	if err != nil {
 		return err
 	}
-	list = sync.OnceValues(fetch) // The query changes the inventory.
+	var list listFunc
+	if req.Expected || !c.isSelective {
+		list = sync.OnceValues(func() (itemsByName, error) { return c.inventory(ctx, peer) })
+	}
+	unexplained := req.Offers // Repeating a conflict causes no further work.
 	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
 			return err
@@ -162,17 +150,9 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 			if u.Index < 0 || u.Index >= len(files) {
 				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
 			}
-			c.publisher.learn(files[u.Index], &u, isExpected)
-			if u.State == engine.Conflict && len(unexplained) > 0 && unexplained[u.Index] != nil {
-				evidence := list
-				if isWithheld := req.Offers[u.Index] != unexplained[u.Index]; isWithheld && u.Reason == engine.ErrUnordered.Error() {
-					u.Reason = engine.ErrForgotten.Error()
-					evidence = listRejection(files[u.Index])
-				}
-				if c.isSelective && !isExpected {
-					evidence = nil
-				}
-				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, evidence); err != nil {
+			c.publisher.learn(files[u.Index], &u, req.Expected)
+			if u.State == engine.Conflict && unexplained[u.Index] != nil {
+				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, list); err != nil {
 					return err
 				}
 				unexplained[u.Index] = nil

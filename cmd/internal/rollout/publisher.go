@@ -56,7 +56,6 @@ type Publisher struct {
 	work      sync.WaitGroup
 	recorders RecorderRule
 	learned   chan struct{} // signaled when there is something to store
-	vetting   sync.Map      // the keys are the fairshare.Owners for whom vetForCaller is reading an inventory
 
 	turn   chan struct{} // holds a value while the ledger is in use
 	ledger ledgerFile    // guarded by turn
@@ -252,10 +251,7 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	if files[0].SHA256 == engine.NoContent { // an empty directory
 		files[0] = p.newest()
 	}
-	offer, err := p.vetForCaller(ctx, call, files[0], p.offers(files)[0])
-	if err != nil {
-		return nil, err
-	}
+	offer := p.offers(files)[0]
 	if offer == nil {
 		return nil, service.Fail(codeNotFound, "this version is no longer published")
 	}

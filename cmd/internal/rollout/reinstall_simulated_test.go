@@ -24,28 +24,28 @@ func TestReinstallRunsOnceOnTheExpectedDevices(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		keeper := reinstalling("keeper", succeed).start(lan)
 		other := reinstalling("other", succeed).start(lan)
-		released := (&device{cfg: zyre.Config{Name: "released"}, command: succeed}).start(lan)
+		unable := (&device{cfg: zyre.Config{Name: "unable"}, command: succeed}).start(lan)
 		deleter := reinstalling("deleter", nil)
 		deleter.command = func(context.Context, *execute.Command) error { return os.Remove(filepath.Join(deleter.dir, "fw")) }
 		deleter.start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
 		gw.publish(t, "fw", "v1")
-		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other", "CONFIRMED released")
+		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other", "CONFIRMED unable")
 		gw.Stop()
 
-		gw = startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"keeper", "deleter", "released"}, Reinstall: true, Wait: time.Minute})
+		gw = startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"keeper", "deleter", "unable"}, Reinstall: true, Wait: time.Minute})
 		gw.publish(t, "fw", "v1")
 		gw.finish(t)
 		keeper.reboot()
 		deleter.reboot()
 		gw.run(20 * time.Second)
 		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other",
-			"FAILED released it cannot reinstall, and was left out: --reinstall needs zyre receive of a release after 0.5.0")
+			"FAILED unable it cannot reinstall, and was left out: --reinstall needs zyre receive of release 0.9.0 or later")
 		expectReports(t, gw.news, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other")
 		keeper.expectRuns(t, "v1 v1")
 		deleter.expectRuns(t, "v1 v1")
 		other.expectRuns(t, "v1")
-		released.expectRuns(t, "v1")
+		unable.expectRuns(t, "v1")
 	})
 }
 

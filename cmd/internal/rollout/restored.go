@@ -13,10 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
-// inquiryTimeout allows for about a hundred queries at a round trip of a second.
-const inquiryTimeout = 2 * time.Minute
-
-var errOfferChanged = errors.New("the offer has changed")
+var (
+	errOfferChanged = errors.New("the offer has changed")
+	errTooOld       = errors.New("the receiver is too old to report which publication it has: upgrade it to 0.9.0 or later")
+)
 
 // recheckBackoff is the delay before a review that has failed is repeated.
 var recheckBackoff = backoff.Policy{First: 10 * time.Second, Max: 10 * time.Minute}
@@ -46,6 +46,9 @@ func (c client) explainConflict(ctx context.Context, peer engine.Identity, file 
 	isForgotten, err := p.review(ctx, peer, pub, sent, list)
 	if current := p.offers([]engine.File{file})[0]; current != nil && current.Stamp != sent.Stamp {
 		return errOfferChanged
+	}
+	if errors.Is(err, errTooOld) {
+		result.Reason = "conflict: " + err.Error()
 	}
 	if isForgotten {
 		result.Reason = engine.ErrForgotten.Error()
@@ -88,34 +91,17 @@ func (c client) recheck(peer engine.Identity, file engine.File, pub *publication
 	}
 }
 
-// inquire applies engine.Ledger.Inquire to a receiver.
-func (p *Publisher) inquire(ctx context.Context, peer engine.Identity, offered *engine.LedgerEntry, inventory []engine.Item) (_ []engine.Item, err error) {
-	if !engine.NeedsInquiry(inventory) {
-		return inventory, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
-	defer cancel()
-	ledger, _ := p.ledger.peek() // review reports the error.
-	inventory = ledger.Inquire(offered, inventory, func(file engine.File, offer *engine.Offer) (answer engine.Update) {
-		if err == nil {
-			answer, err = p.askOrder(ctx, peer, file, offer)
-		}
-		return answer
-	})
-	return inventory, err
-}
-
 // review applies engine.Ledger.Review to a publication. It writes the ledger only if that changes it.
 func (p *Publisher) review(ctx context.Context, peer engine.Identity, pub *publication, sent *engine.Offer, list listFunc) (isForgotten bool, err error) {
 	all, err := list()
 	if err != nil {
 		return false, fmt.Errorf("no inventory: %w", err)
 	}
-	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
-	inventory, err := p.inquire(ctx, peer, offered, all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)])
-	if err != nil {
-		return false, fmt.Errorf("no answer about its publication: %w", err)
+	if engine.LacksStamps(all[pub.Name]) {
+		return false, errTooOld
 	}
+	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
+	inventory := all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)]
 	p.turn <- struct{}{}
 	defer func() { <-p.turn }()
 	if memory := p.ledger.inMemory; memory != nil && strings.HasPrefix(string(sent.Stamp), memory.Origin) {
@@ -126,7 +112,7 @@ func (p *Publisher) review(ctx context.Context, peer engine.Identity, pub *publi
 		return false, fmt.Errorf("%s: %w", LedgerName, cmp.Or(err, errors.New("it no longer has this offer")))
 	}
 	next, isForgotten := ledger.Review(offered, inventory, newOrigin())
-	if !isForgotten && next.Account.Suspects == pub.Account.Suspects {
+	if !isForgotten {
 		return false, nil
 	}
 	if next.Account != pub.Account || next.Stamp != sent.Stamp {

@@ -1,6 +1,9 @@
 package rollout
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -10,8 +13,10 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -74,6 +79,51 @@ func TestAReviewWithoutEvidenceIsReportedAndRepeated(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The device starts with a stored sample, in which it has the second publication. The gateway knows only the first.
+func TestARestoredGatewayDoesNotDowngradeAStoredInbox(t *testing.T) {
+	for _, isDeleted := range []bool{false, true} {
+		t.Run(fmt.Sprint("deleted=", isDeleted), func(t *testing.T) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+				lamp := &device{command: succeed, prepare: func(dir string) error {
+					err := os.CopyFS(dir, os.DirFS("testdata/ordered-1/inbox"))
+					if isDeleted {
+						err = errors.Join(err, os.Remove(filepath.Join(dir, "fw")))
+					}
+					return err
+				}}
+				lamp.start(lan)
+				gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+				gw.numbers.ledger.update(t.Context(), func(l *engine.Ledger) {
+					*l = engine.Ledger{Origin: "GEFJCSFU7X63"}
+					l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Source: "/fw"}, SHA256: "1"}})
+					// This takes the device's number, so that only engine.Offer.Only protects the device.
+					l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Role: "door"}, SHA256: "2", IsExplicit: true}})
+				})
+				gw.publish(t, "fw", "from another backup")
+				gw.expectVerdicts(t, "FAILED lamp fw: "+engine.ErrForgotten.Error())
+				lamp.expectRuns(t, "")
+			})
+		})
+	}
+}
+
+func TestADeviceWithoutStampsIsReportedAsTooOld(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		serve(lan, "lamp", Runs, access.ResultsService, func(_ context.Context, call *service.Request) ([]byte, error) {
+			if check.Must(parseRequest(call.Body)).Inventory {
+				return Encode(Inventory{Files: []engine.Item{{File: engine.File{Name: "fw", SHA256: "2"}, State: engine.OK}}}), nil
+			}
+			return Encode([]engine.Update{{Result: engine.Result{State: engine.Conflict, Reason: engine.ErrSuperseded.Error()}}}), nil
+		})
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		gw.expectVerdicts(t, "FAILED lamp fw: conflict: "+errTooOld.Error())
+		target := gw.numbers.targets(check.Must(gw.numbers.refresh(t.Context(), false)))[0]
+		check.Equal(t, "the account, which shows no restore", target.Account, engine.Account{})
+		check.Equal(t, "unchecked", target.IsUnchecked, true)
+	})
 }
 
 func TestADamagedTrailIsReportedEvenAfterARestart(t *testing.T) {

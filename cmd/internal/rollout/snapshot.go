@@ -41,7 +41,7 @@ type Snapshot struct {
 	From []string `json:"from,omitempty"`
 	Inventory
 	Omitted  int `json:"omitted,omitempty"` // number of files that exceed the limits
-	Position     // zero in releases up to 0.5.0, whose recorders also remove it
+	Position     // zero if the receiver is too old, which a stored record may still show
 }
 
 // Fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
@@ -68,27 +68,33 @@ func (s *Snapshot) Fit() []byte {
 	room := MaxSnapshot - len(Encode(s))
 	for _, item := range all[:min(len(all), MaxSnapshotFiles)] {
 		item.Reason = usertext.Truncate(item.Reason, maxSnapshotReason)
-		if size := len(Encode(WithoutOrder(item))) + len(","); size <= room {
+		if size := len(Encode(withoutOrder(item))) + len(","); size <= room {
 			room -= size
 			s.Files = append(s.Files, item)
 			s.Omitted--
 		}
 	}
 	for i, item := range s.Files { // The order of publications is less important than another file.
-		if room -= len(Encode(item)) - len(Encode(WithoutOrder(item))); room < 0 {
-			s.Files[i] = WithoutOrder(item)
+		if room -= len(Encode(item)) - len(Encode(withoutOrder(item))); room < 0 {
+			s.Files[i] = withoutOrder(item)
 		}
 	}
 	order.Sort(s.Files, compareItems)
 	return Encode(s)
 }
 
-// WithoutOrder returns an item as releases up to 0.6.0 list it.
-func WithoutOrder(item engine.Item) engine.Item {
+// withoutOrder returns an item without the fields that a full Snapshot omits.
+func withoutOrder(item engine.Item) engine.Item {
 	item.Seen = ""
 	item.Stamp = ""
 	item.Next = ""
 	return item
+}
+
+// IsTooOld reports whether s lacks publications although Fit had room for them. Its receiver, or a recorder that
+// has stored it, then runs an unsupported release.
+func (s Snapshot) IsTooOld() bool {
+	return engine.LacksStamps(s.Files) && s.Hidden == 0 && len(Encode(s)) < MaxSnapshot/2
 }
 
 // Encode returns v as JSON.

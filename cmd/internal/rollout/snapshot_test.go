@@ -32,11 +32,14 @@ func TestSnapshotFitsItsLimit(t *testing.T) {
 	for length := 200; length < 300; length++ {
 		var s Snapshot
 		for range MaxSnapshotFiles {
-			s.Files = append(s.Files, engine.Item{File: engine.File{Name: strings.Repeat("x", length)}})
+			s.Files = append(s.Files, engine.Item{File: engine.File{Name: strings.Repeat("x", length)}, Seen: "A:1", Stamp: "A:1"})
 		}
 		sent := string(s.Fit())
 		if len(sent) > MaxSnapshot {
 			t.Fatalf("names of %d bytes give %d bytes", length, len(sent))
+		}
+		if s.IsTooOld() {
+			t.Fatalf("with names of %d bytes, the receiver counts as too old", length)
 		}
 		if stored := string(s.Fit()); stored != sent {
 			t.Fatalf("names of %d bytes give %d bytes, and then %d", length, len(sent), len(stored))

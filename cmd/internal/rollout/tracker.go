@@ -367,7 +367,6 @@ func (t *Tracker) describe(p *zyre.Peer) engine.Peer {
 		Groups:       p.Groups,
 		TakesOffers:  slices.Contains(p.Groups, OffersGroup),
 		IsReady:      p.State == zyre.Ready,
-		KeepsOrder:   KeepsOrder(p),
 		CanReinstall: slices.Contains(p.Groups, ReinstallGroup),
 	}
 }

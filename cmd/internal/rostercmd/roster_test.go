@@ -99,7 +99,7 @@ func TestRulesRoundTrip(t *testing.T) {
 func TestBadRulesFilesChangeNothing(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
-	const released = "owner write \"a/*\"\n" // Earlier releases accepted this line.
+	const released = "owner write \"a/*\"\n" // A stored roster may have this line.
 	office := meshtest.NewRoster(t, released).Dir("owner")
 	for text, pattern := range map[string]string{
 		"":                               "rules is empty",

@@ -20,7 +20,7 @@ func TestALedgerThatWasNeverRestoredHasForgottenNothing(t *testing.T) {
 			switch rng.IntN(20) {
 			case 0:
 				l.Retire(fmt.Sprint("N", step)) // as after a race of two publishers
-			case 1: // Release 0.7.0 rewrites the ledger.
+			case 1: // The ledger is as release 0.7.0 has stored it.
 				l.Adopted = 0
 				for i := range l.Entries {
 					l.Entries[i].Issued, l.Entries[i].Only, l.Entries[i].Account = Issued{}, Issued{}, Account{}
@@ -32,10 +32,6 @@ func TestALedgerThatWasNeverRestoredHasForgottenNothing(t *testing.T) {
 			}
 			slot := Slot{Name: "fw", Source: pick("", "/a", "/b"), Role: pick("", "r")}
 			e := l.Issue([]OrderRequest{{Slot: slot, SHA256: pick("1", "2", "3", "4"), IsExplicit: slot.Source == ""}})[0]
-			if isFirstOrigin := len(l.Origin) == 1; isFirstOrigin && !device.Seen.Covers(e.Stamp) {
-				older := []Item{{File: File{Name: "fw", SHA256: device.SHA256}, Seen: device.Seen}}
-				check.Equal(t, "withheld", e.MayDowngrade(older, evidenceOfLamp(l, device.Stamp)), false)
-			}
 			plain := e.Offer
 			plain.Only = Issued{}
 			want, wantErr := device.Accept(e.SHA256, &plain, Source{})

@@ -77,7 +77,8 @@ type Ledger struct {
 	Origin  string        `json:"origin"`
 	Counter uint64        `json:"counter"`
 	Entries []LedgerEntry `json:"entries"` // oldest first
-	// Adopted is the last number of releases up to 0.7.0, which forgot publications, and which remove this field.
+	// Adopted is the number up to which all publications count as issued. It is the counter of a ledger that was
+	// stored without this field, because releases up to 0.7.0 dropped the entries of hotfixes.
 	Adopted uint64 `json:"adopted,omitempty"`
 	// First is the origin that the ledger had before it first replaced it, or empty if it never has.
 	First string `json:"first,omitempty"`
@@ -98,7 +99,8 @@ func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 		number := l.Counter
 		isKnown := slices.ContainsFunc(byFile[r.file()], func(e LedgerEntry) bool { return e.Slot == r.Slot })
 		if isKnown && mayBeRestored {
-			// The lowest free number protects the receivers that ignore Offer.Only.
+			// Offer.Only misses a forgotten publication that a receiver knows only from its Record.Seen, such as
+			// one that another host's hotfix has replaced. That history covers the lowest free number.
 			number = min(number, max(lastNumbers[r.tree()], l.Adopted)+1)
 		}
 		stamp := newStamp(l.Origin, number)
@@ -257,15 +259,11 @@ func (e *LedgerEntry) LearnSource(u *Update) (hasChanged bool) {
 	if seen == "" || !seen.IsValid() || e.Source != "" {
 		return false
 	}
-	since := u.Since
-	if since == "" && u.Earlier { // Releases up to 0.7.0 reveal only the publication that came before this one.
-		since = History(strings.TrimSuffix(u.Seen, " "+string(e.Stamp))).last()
-	}
 	old := e.Continues
-	if !seen.Covers(since) || since.origin() == e.Stamp.origin() {
+	if !seen.Covers(u.Since) || u.Since.origin() == e.Stamp.origin() {
 		e.Continues = UnknownStamp
-	} else if old == "" || History(old).Covers(since) {
-		e.Continues = since
+	} else if old == "" || History(old).Covers(u.Since) {
+		e.Continues = u.Since
 	}
 	return e.Continues != old
 }

@@ -24,7 +24,7 @@ var (
 )
 
 // A Source identifies who offers a file. Publishers that do not number their publications, such as
-// older releases, are ordered by it.
+// chats and programs that use package content, are ordered by it.
 type Source struct {
 	Sender  string `json:"sender,omitempty"`  // Tag of the key, or of the name without security
 	Process string `json:"process,omitempty"` // Tag of the node ID
@@ -185,7 +185,7 @@ func (r Record) replaced(digest string, from Source) Record {
 }
 
 // Reconcile returns the record for a path at which the inbox contains digest. If the record does not
-// explain that content, because it was lost or an older release received the file, its publication
+// explain that content, because it was lost or the inbox is older than its records, its publication
 // is UnknownStamp, and only a fresh one can replace it.
 func (r Record) Reconcile(digest string, from Source) Record {
 	if _, isBeingReplaced := r.pastSource(digest); isBeingReplaced || digest == r.SHA256 {

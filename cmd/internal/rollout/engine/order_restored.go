@@ -16,8 +16,8 @@ const lastNumber = "18446744073709551615"
 // maxRetired is the number of origins in an Account.
 const maxRetired = 8
 
-// An Account describes what a ledger has published under one name. Only Suspects comes from devices,
-// so that none can make a hotfix look forgotten on another that reports Item.Stamp.
+// An Account describes what a ledger has published under one name. Nothing in it comes from devices,
+// so that none can make a hotfix look forgotten on another.
 type Account struct {
 	// Last has the latest publication of each retired origin, oldest first. A number is zero if there was none.
 	Last History `json:"last"`
@@ -27,49 +27,33 @@ type Account struct {
 	Successor Stamp `json:"successor,omitempty"`
 	// IsReused means that the number of the standing offer was already taken when it was issued.
 	IsReused bool `json:"reused,omitempty"`
-	// Suspects has the short digests of versions that Inquire could not confirm as hotfixes, separated by spaces.
-	Suspects string `json:"suspects,omitempty"`
 }
 
 // IsForgottenIn reports whether a device seems to be ahead of t only because of a publication that t.Account lacks.
 func (t *Target) IsForgottenIn(items []Item) bool {
-	if t.Account.Last == "" {
-		return false
-	}
-	// Releases up to 0.7.0 list nothing else once their copy has been deleted.
-	hasOnlyRejection := len(items) == 1 && t.isSupersededIn(&items[0]) && !reportsOrder(items)
-	isSuspect := hasOnlyRejection || t.isSuspectIn(items)
-	return (isSuspect && t.Account.Successor != "") || slices.ContainsFunc(items, t.isForgotten)
+	return t.Account.Last != "" && slices.ContainsFunc(items, t.isForgotten)
 }
 
 func (t *Target) isForgotten(item Item) bool {
 	a := &t.Account
-	wasWithheld := item.IsUnordered() && item.Stamp == "" && a.Successor != "" // see Offer.Withheld
-	if item.File == t.File && (wasWithheld || item.Reason == ErrForgotten.Error()) {
+	if item.File == t.File && item.Reason == ErrForgotten.Error() {
 		return true
 	}
 	content := cmp.Or(item.Next, short(item.SHA256))
 	if nameOf(item.File) != nameOf(t.File) || content == short(t.SHA256) {
 		return false
 	}
-	isUnlisted := a.Contents != "" && !hasWord(a.Contents, content)
-	switch {
-	case item.Seen == "":
-		return !item.NotStored && a.IsReused && isUnlisted
-	case !item.Seen.Covers(t.Stamp), item.Seen.Covers(a.Successor):
+	if !item.Seen.Covers(t.Stamp) || item.Seen.Covers(a.Successor) {
 		return false
 	}
-	accepted := item.Stamp
-	if knowsOneOrigin := item.Seen == History(item.Seen.last()); accepted == "" && a.IsReused && knowsOneOrigin {
-		accepted = item.Seen.last() // A device of release 0.7.0 has rejected a new publication.
-	}
+	isUnlisted := a.Contents != "" && !hasWord(a.Contents, content)
 	for _, word := range slices.Backward(strings.Fields(string(a.Last))) { // Each origin replaces the earlier ones.
 		if last := Stamp(word); item.Seen.Covers(Stamp(last.origin() + ":1")) {
-			hasSameNumber := accepted == t.Stamp || (accepted.origin() == last.origin() && isUnlisted)
+			hasSameNumber := item.Stamp == t.Stamp || (item.Stamp.origin() == last.origin() && isUnlisted)
 			return hasSameNumber || item.Seen.hasLater(last)
 		}
 	}
-	return accepted == t.Stamp
+	return item.Stamp == t.Stamp
 }
 
 // accountOf returns the account of an entry including the current origin, given all entries for its file.
@@ -81,7 +65,7 @@ func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
 		last = append(last, string(history.of(e.Stamp.origin())))
 	}
 	last = append(last, string(history.of(l.Origin)))
-	a := Account{Last: History(joinLast(last, maxRetired)), IsReused: e.Account.IsReused, Suspects: e.Account.Suspects}
+	a := Account{Last: History(joinLast(last, maxRetired)), IsReused: e.Account.IsReused}
 	if len(contents) < maxPast {
 		a.Contents = strings.Join(contents, " ")
 	}
@@ -123,12 +107,10 @@ func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin strin
 		target.Account = l.accountOf(e, known)
 		target.Account.IsReused = isReused
 		if !target.IsForgottenIn(inventory) {
-			e.Account.addSuspect(inventory, false)
 			return *e, false
 		}
 		l.Retire(nextOrigin)
 	}
-	e.Account.addSuspect(inventory, true)
 	e.Account.IsReused = isReused
 	for _, other := range known {
 		isSameRollout := e.Role != "" && other.Role == e.Role && other.SHA256 == e.SHA256

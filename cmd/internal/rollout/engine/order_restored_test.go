@@ -14,7 +14,7 @@ func TestOnlyAnotherHostsPublicationIsContinued(t *testing.T) {
 		{Seen: "A:4 B:2", Since: "B:1"}:                      UnknownStamp,
 		{Seen: "A:4 B:2", Since: "A"}:                        UnknownStamp,
 		{Seen: "A:4 B:2"}:                                    UnknownStamp,
-		{Seen: "C:1 A:4 B:2", Result: Result{Earlier: true}}: "A:4", // release 0.7.0
+		{Seen: "C:1 A:4 B:2", Result: Result{Earlier: true}}: UnknownStamp,
 		{Since: "A:2"}:                                       "",
 	} {
 		entry := LedgerEntry{Offer: Offer{Stamp: "B:2"}}
@@ -33,7 +33,7 @@ func TestNeitherALargeTreeNorAFalseReportMakesAHotfixLookForgotten(t *testing.T)
 	}
 	l.Issue(tree)
 	for i, seen := range []History{"A:99", "A:2", "A:100"} {
-		_, isForgotten := l.Review(offer, []Item{{File: parseGroupFile("fw@2"), Seen: seen}}, fmt.Sprint("B", i))
+		_, isForgotten := l.Review(offer, []Item{{File: parseGroupFile("fw@2"), Seen: seen, Stamp: Stamp(seen)}}, fmt.Sprint("B", i))
 		check.Equal(t, string(seen), isForgotten, seen != "A:2")
 	}
 	check.Equal(t, "the origin, which changes only once", l.Origin, "B0")
@@ -48,11 +48,40 @@ func TestARestartedOfferIsNumberedAfterItsOwnTreeOnly(t *testing.T) {
 	check.Equal(t, "the stamp", last, "A:3")
 }
 
-func TestADeviceWithoutStampsShowsARestoreOnlyByRejectingANewPublication(t *testing.T) {
-	for _, isFresh := range []bool{false, true} {
-		target := Target{File: parseGroupFile("fw@1"), Stamp: "A:2", Account: Account{Last: "A:2", IsReused: isFresh}}
-		for seen, want := range map[History]bool{"A:2": isFresh, "B:1 A:2": false} {
-			check.Equal(t, string(seen), target.IsForgottenIn([]Item{{File: parseGroupFile("fw@2"), Seen: seen}}), want)
+// The records are as release 0.7.0 has stored them: they do not list the publications of replaced versions.
+func TestARestoredLedgerReplacesNoVersionInAStoredRecord(t *testing.T) {
+	slot := Slot{Name: "fw", Source: "/fw"}
+	for name, r := range map[string]Record{
+		"a forgotten version":        {SHA256: "3", Stamp: "A:3", Seen: "A:3"},
+		"a hotfix from another host": {SHA256: "h", Stamp: "B:1", Seen: "A:3 B:1"},
+		"a hotfix without a number":  {SHA256: "h", Stamp: "A:3", Seen: "A:3", Unnumbered: true},
+	} {
+		l := Ledger{Origin: "A"}
+		l.Issue([]OrderRequest{{Slot: slot, SHA256: "1"}})
+		for range 5 { // After the restore, other files take the counter past the forgotten numbers.
+			l.Issue([]OrderRequest{{Slot: Slot{Name: "cfg"}, SHA256: "c", IsExplicit: true}})
+		}
+		fromLaterBackup := l.Issue([]OrderRequest{{Slot: slot, SHA256: "2"}})[0]
+		check.Equal(t, name, r.checkNumbered("2", &fromLaterBackup.Offer), ErrSuperseded)
+	}
+}
+
+func TestAnInventoryHasStampsWhateverTheRecordLacks(t *testing.T) {
+	kept, offered := parseGroupFile("fw@2"), parseGroupFile("fw@1")
+	for name, records := range map[string][]Record{
+		"no record":    nil,
+		"no number":    {{Path: "fw", SHA256: "2", Unnumbered: true}},
+		"a number":     {{Path: "fw", SHA256: "2", Stamp: "A:2", Seen: "A:2"}},
+		"another file": {{Path: "fw", SHA256: "3", Stamp: "A:2", Seen: "A:2"}},
+	} {
+		e := NewQueue(flatInbox{}, false)
+		e.RestoreRecords([]Delivery{{File: kept}}, records)
+		e.Refuse(offered, ErrSuperseded.Error())
+		for _, delivered := range [][]Item{{e.Describe(kept)}, nil} {
+			items := e.List(delivered).Items
+			check.Equal(t, name, LacksStamps(items), false)
+			items[0].Stamp = ""
+			check.Equal(t, name+", without its stamp", LacksStamps(items), true)
 		}
 	}
 }
@@ -76,11 +105,4 @@ func TestOnlyOtherContentOfTheSameNameRaisesADoubt(t *testing.T) {
 		check.Equal(t, file+" is forgotten", target.IsForgottenIn(items), want)
 		check.Equal(t, file+" is ambiguous", target.IsAmbiguousIn(items), want)
 	}
-}
-
-func TestADeviceWithoutAHistoryRevealsARestoreToAFreshOffer(t *testing.T) {
-	l := Ledger{Origin: "A"}
-	offer := &l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Source: "/fw"}, SHA256: "1", IsExplicit: true}})[0]
-	_, isForgotten := l.Review(offer, []Item{{File: parseGroupFile("fw@2")}}, "B")
-	check.Equal(t, "forgotten", isForgotten, true)
 }

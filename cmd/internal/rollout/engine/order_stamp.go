@@ -68,9 +68,6 @@ func (h History) hasLater(s Stamp) bool {
 	return false
 }
 
-// last returns the stamp that was added last. At a receiver, that is usually the accepted publication.
-func (h History) last() Stamp { return Stamp(h[strings.LastIndexByte(string(h), ' ')+1:]) }
-
 // of returns the stamp of an origin, whose number is zero if h has none.
 func (h History) of(origin string) Stamp {
 	for word := range strings.FieldsSeq(string(h)) {
@@ -123,7 +120,7 @@ type Offer struct {
 	// its content. A receiver that has already had that content rejects the offer.
 	Presumed bool `json:"presumed,omitempty"`
 	// Only is set if a standing offer has found a changed file at its start, which may come from a backup. A
-	// receiver rejects the offer if it has had a publication that the list lacks. Releases up to 0.7.0 ignore it.
+	// receiver rejects the offer if it has had a publication that the list lacks.
 	Only Issued `json:"only,omitzero"`
 	// Label names the version for people. It has no effect on which offer is accepted.
 	Label string `json:"label,omitempty"`

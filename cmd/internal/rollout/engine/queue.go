@@ -23,7 +23,7 @@ type Sender struct {
 	ID   zre.ID
 	Name string
 	Key  curve.Key
-	// IsNumbered means that the sender numbers its publications. Older releases do not.
+	// IsNumbered means that the sender numbers its publications. Chats and programs that use package content do not.
 	IsNumbered bool
 }
 

@@ -26,7 +26,7 @@ type JournalEntry struct {
 	// Starts counts the attempts since the command last ran to completion.
 	Starts int `json:"starts,omitempty"`
 
-	// Older releases neither write nor need the remaining fields.
+	// A stored entry may lack all the remaining fields.
 
 	// Result is set for a held job whose result is known: Failed, or Refused if the command could not start.
 	Result      State  `json:"result,omitempty"`
@@ -122,7 +122,7 @@ func (j *Job) restore(entry *JournalEntry) {
 	j.time = entry.Time
 	j.publication = entry.Publication
 	j.owners = owners(entry.Owners)
-	j.Sender.ID, _ = zre.ParseID(entry.PeerID) // zero in the entries of older releases
+	j.Sender.ID, _ = zre.ParseID(entry.PeerID) // zero if the entry has none
 	j.IsRestored = true
 	if key, err := curve.ParseKey(entry.PeerKey); err == nil {
 		j.Sender.Key = key

@@ -7,7 +7,7 @@ import (
 
 // A file belongs to its command until that ends. The inbox announces each change of a path with BeginWrite,
 // and waits while IsLocked. The next version is then blocked. Its queries stay Absent, so that the rules for
-// transfers apply, but their publishers are told Waiting, for which no release has a timeout.
+// transfers apply, but their publishers are told Waiting, which has no timeout.
 
 // Lock reserves the path of a job for its command. It fails while the inbox is changing one that overlaps it.
 func (e *Queue) Lock(j *Job) (ok bool) {

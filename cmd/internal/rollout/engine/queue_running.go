@@ -1,7 +1,7 @@
 package engine
 
 // trailPath is the path of the record that stores the receiver's own Trail. No file can have that path. The
-// trail is in Record.Past, which earlier releases preserve, because a fallback may boot one of them.
+// trail is in Record.Past.
 const trailPath = ".filemq/running"
 
 // StoredTrail returns the text that was last passed to StoreTrail, even before a restart.
@@ -12,7 +12,7 @@ func (e *Queue) StoreTrail(text string) {
 	e.setRecord(Record{Path: trailPath, SHA256: NoContent, Past: text})
 }
 
-// Followed returns the files to pass to Queue.Observe after a restart, because an earlier release may have
+// Followed returns the files to pass to Queue.Observe after a restart, because a run that kept no trail may have
 // installed other versions of them.
 func (t *Trail) Followed(inbox []Delivery) (followed []File) {
 	for _, d := range inbox {

@@ -90,16 +90,15 @@ type Item struct {
 	Installed Version `json:"installed,omitzero"`
 	// NotStored means that this version was refused or is blocked, and is not in the inbox. Another one may be.
 	NotStored bool `json:"not_stored,omitempty"`
-	// Seen is the Record.Seen of the path, or UnknownStamp. Releases up to 0.6.0 omit it, and 0.7.0 does with NotStored.
+	// Seen is the Record.Seen of the path, or UnknownStamp. It is set with Stamp and Next, in the stored version or,
+	// if there is none, in an ignored one. A full snapshot omits all three.
 	Seen History `json:"seen,omitempty"`
-	// Stamp is the newest accepted publication, or UnknownStamp if that has none. Releases up to 0.7.0 omit it.
+	// Stamp is the newest accepted publication, or UnknownStamp if that has none.
 	Stamp Stamp `json:"publication,omitempty"`
 	// Next is the start of the digest of the newest accepted publication, if that is another version.
 	Next string `json:"next,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`
-
-	isInquired bool // it comes from Ledger.Inquire
 }
 
 // HasFailed reports whether the file could not be stored or used, or its command has failed.
@@ -108,7 +107,7 @@ func (item *Item) HasFailed() bool {
 }
 
 // IsIgnored reports whether the receiver has refused this version only because it keeps another one that is,
-// or may be, newer. The reason decides, because earlier releases and their records have nothing else.
+// or may be, newer. The reason decides, because inventories and stored records have nothing else.
 func (item *Item) IsIgnored() bool {
 	return item.State == Refused && strings.HasPrefix(item.Reason, keepsCopy)
 }

@@ -36,7 +36,7 @@ type Kind int
 
 // The kinds of peers.
 const (
-	// Legacy peers answer no queries: early releases, chats, and programs that use package content.
+	// Legacy peers answer no queries: chats, and programs that use package content.
 	Legacy Kind = iota
 	// Stores is a receiver without a command.
 	Stores
@@ -56,7 +56,6 @@ type Peer struct {
 	TakesOffers  bool // it provides the service that accepts offers of single files
 	IsSubscribed bool // it has an open connection for files
 	IsReady      bool // it is responsive
-	KeepsOrder   bool // it compares publication numbers, and reports conflicts
 	CanReinstall bool // it understands Query.Reinstall
 }
 
@@ -185,18 +184,17 @@ func (e *Tally) Look(now time.Time, view View) {
 	e.pruneClients(now, connected)
 }
 
-// discover begins to track a peer, if it is new and has a command, is an expected receiver, or
-// may report a conflict. It returns the peer's receiver, or nil.
+// discover begins to track a peer, if it is new and has a command, may report a conflict, or is
+// another kind of expected receiver. It returns the peer's receiver, or nil.
 func (e *Tally) discover(now time.Time, p *Peer) *receiver {
 	for _, r := range e.index.withID(p.ID) {
 		if r.is(p) {
 			return r
 		}
 	}
-	receivesFiles := p.Kind == Stores || p.TakesOffers || p.IsSubscribed
+	receivesFiles := p.TakesOffers || p.IsSubscribed
 	isExpectedReceiver := receivesFiles && e.isExpected(p)
-	mayConflict := p.Kind == Stores && p.KeepsOrder
-	if p.Kind != Runs && !isExpectedReceiver && !mayConflict {
+	if p.Kind != Runs && p.Kind != Stores && !isExpectedReceiver {
 		return nil
 	}
 	r := &receiver{peer: *p, member: e.cfg.MemberName(p.Key), discovered: now}
@@ -229,7 +227,7 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 		r.lastChange = now
 	}
 	e.index.setCopy(r, r.hasCopy && r.isResponsive())
-	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
+	if isBystander := r.peer.Kind == Stores && !e.isExpected(&r.peer); isBystander != r.isBystander {
 		r.isBystander = isBystander
 		r.results = nil // a bystander's results do not show whether it has the files
 		r.version = 0

@@ -293,7 +293,7 @@ func (e *Tally) applyTurn(s subject, report Report) Report {
 	case turn.Earlier && e.progress.Stopped:
 		next.Reason = "confirmed these files in an earlier run, and was not asked again"
 	case r != nil && r.peer.Kind == Legacy:
-		next.Reason = "was left out, because it cannot report results: --batch needs zyre receive of release 0.2.0 or later"
+		next.Reason = "was left out, because it cannot report results: --batch needs zyre receive of release 0.9.0 or later"
 	case e.progress.Stopped:
 		next.Reason = "the roll-out stopped before its turn"
 	case r != nil && r.awaitsTurn():

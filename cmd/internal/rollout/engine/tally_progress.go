@@ -164,7 +164,7 @@ func (e *Tally) Saved() (released []zre.ID) {
 }
 
 // MaySend reports whether a client of the file servers may get a file now. Receivers download only what
-// the publisher announces to them, even from each other, so this restrains those of every release.
+// the publisher announces to them, even from each other, so this restrains all kinds of them.
 // For a file without a name, it reports whether the client's activity counts as progress.
 func (e *Tally) MaySend(id Identity, file File) bool {
 	r, isIdentified := e.online[id]

@@ -77,7 +77,7 @@ func (e *Tally) failedReceiver(id string) *receiver {
 	if len(all) != 1 {
 		return nil
 	}
-	if r := all[0]; r.peer.KeepsOrder && len(r.files) > 0 && !r.isComplete() {
+	if r := all[0]; r.peer.Kind != Legacy && len(r.files) > 0 && !r.isComplete() {
 		return r
 	}
 	return nil

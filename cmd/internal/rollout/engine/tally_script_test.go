@@ -230,7 +230,6 @@ func (s *tallyScript) addPeer(l *enginetest.Line) {
 	p.Claim = p.Name
 	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": OtherKind}[l.Word()]
 	p.TakesOffers = l.Accept("offers")
-	p.KeepsOrder = l.Accept("orders")
 	p.CanReinstall = l.Accept("reinstalls")
 	p.IsReady = !l.Accept("silent")
 	if l.More() {

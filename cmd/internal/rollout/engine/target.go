@@ -10,7 +10,7 @@ type Target struct {
 	File
 	Stamp Stamp  `json:"publication"`
 	Label string `json:"label,omitempty"`
-	Past  string `json:"past,omitempty"` // LedgerEntry.Past, for receivers that do not report Item.Seen
+	Past  string `json:"past,omitempty"` // LedgerEntry.Past, for a full snapshot, which omits Item.Seen
 	// Account is zero unless the publisher's ledger may have been restored from a backup.
 	Account Account `json:"account,omitzero"`
 	// Repeated is set if Stamp was taken over from another host. The same content was published again up to
@@ -23,7 +23,7 @@ type Target struct {
 // ExceedsLimits reports whether a field is longer than a Ledger makes it.
 func (t Target) ExceedsLimits() bool {
 	hasValidOrder := t.Repeated.IsValid() && t.Account.Last.IsValid() && max(len(t.Stamp), len(t.Account.Successor)) <= maxStamp
-	longestList := max(len(t.Past), len(t.Account.Contents), len(t.Account.Suspects))
+	longestList := max(len(t.Past), len(t.Account.Contents))
 	return !hasValidOrder || longestList > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
 }
 
@@ -48,7 +48,7 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 		case nameOf(item.File) != nameOf(t.File):
 		case isSame && item.IsInstalled(hasCommand), item.Installed.SHA256 == t.SHA256:
 			return UpToDate
-		case t.isReplacedIn(item), t.isSupersededIn(item) && !reportsOrder(items):
+		case t.isReplacedIn(item), t.isSupersededIn(item) && LacksStamps(items):
 			if t.IsAmbiguousIn(items) {
 				return UnknownLag
 			}
@@ -66,14 +66,13 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 }
 
 // IsAmbiguousIn reports whether a device has a version that counts as later than t, but need not be a hotfix.
+// That is always so if the items do not show its publication.
 func (t *Target) IsAmbiguousIn(items []Item) bool {
-	isInDoubt := t.IsUnchecked || t.Repeated.hasLater(t.Stamp) || t.isSuspectIn(items)
 	return slices.ContainsFunc(items, func(item Item) bool {
 		if nameOf(item.File) != nameOf(t.File) || !t.isReplacedIn(&item) {
-			return t.isSupersededIn(&item) && !reportsOrder(items) && isInDoubt
+			return t.isSupersededIn(&item) && LacksStamps(items)
 		}
-		accepted := cmp.Or(item.Stamp, item.Seen.last())
-		return t.IsUnchecked || accepted == t.Stamp || t.Repeated.Covers(accepted)
+		return t.IsUnchecked || item.Stamp == "" || item.Stamp == t.Stamp || t.Repeated.Covers(item.Stamp)
 	})
 }
 
@@ -82,10 +81,11 @@ func (t *Target) isSupersededIn(item *Item) bool {
 	return item.File == t.File && item.IsIgnored() && !item.IsUnordered()
 }
 
-// reportsOrder reports whether items have Seen. That is better evidence than an ignored version, which may
-// have been published again since.
-func reportsOrder(items []Item) bool {
-	return slices.ContainsFunc(items, func(item Item) bool { return item.Seen != "" })
+// LacksStamps reports whether items show a stored or ignored version, but no publication. They then come from a
+// receiver that is too old, or from a full snapshot.
+func LacksStamps(items []Item) bool {
+	needsStamp := slices.ContainsFunc(items, func(item Item) bool { return !item.NotStored || item.IsIgnored() })
+	return needsStamp && !slices.ContainsFunc(items, func(item Item) bool { return item.Stamp != "" })
 }
 
 // isReplacedIn reports whether the receiver has accepted a later publication with other content.

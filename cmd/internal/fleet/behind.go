@@ -72,13 +72,11 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 	switch {
 	case len(e.Inboxes) == 0, doubt == UnknownOrder, doubt == UnknownRecorder, doubt == UnknownOutdated:
 		return Comparison{Lag: engine.UnknownLag}
-	case slices.ContainsFunc(e.Inboxes, rollout.Snapshot.IsTooOld):
-		return Comparison{Lag: engine.UnknownLag}
 	case e.Fallback != "" && e.runs(e.Fallback):
 		c = Comparison{Lag: engine.Behind, Reason: "it has fallen back to " + engine.CleanLabel(e.Fallback)}
 	case e.Suspect != "" && e.runs(e.Suspect) && !e.hasOnlyLabel(e.Suspect):
 		c = Comparison{engine.UnknownLag, "it may have fallen back to " + engine.CleanLabel(e.Suspect), true}
-	case len(offers) == 0, doubt == UnknownReceiver:
+	case len(offers) == 0, doubt == UnknownReceiver, slices.ContainsFunc(e.Inboxes, rollout.Snapshot.IsTooOld):
 		c.Lag = engine.UnknownLag
 	}
 	files := e.indexFiles()

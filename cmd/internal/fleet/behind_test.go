@@ -13,10 +13,18 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+func fw(digest string) engine.File { return engine.File{Name: "fw", SHA256: digest} }
+
+// has returns an installed version, whose publication is the last one in seen.
+func has(digest string, seen engine.History) engine.Item {
+	last := seen[strings.LastIndex(string(seen), " ")+1:]
+	return engine.Item{File: fw(digest), State: engine.OK, Seen: seen, Stamp: engine.Stamp(last)}
+}
+
 // ignored returns a conflict with the text that stored records have.
 func ignored(digest, why string) engine.Item {
 	reason := "conflict: the receiver keeps its copy, " + why + "; to replace it, publish again without --stay, or with --force"
-	return engine.Item{File: engine.File{Name: "fw", SHA256: digest}, State: engine.Refused, NotStored: true, Reason: reason}
+	return engine.Item{File: fw(digest), State: engine.Refused, NotStored: true, Reason: reason}
 }
 
 func restored(o *rollout.StandingOffer, _ *Entry) {
@@ -39,11 +47,6 @@ func suspect(_ *rollout.StandingOffer, e *Entry) {
 }
 
 func TestCompareWithAnOffer(t *testing.T) {
-	fw := func(digest string) engine.File { return engine.File{Name: "fw", SHA256: digest} }
-	has := func(digest string, seen engine.History) engine.Item {
-		last := seen[strings.LastIndex(string(seen), " ")+1:]
-		return engine.Item{File: fw(digest), State: engine.OK, Seen: seen, Stamp: engine.Stamp(last)}
-	}
 	const newer, unordered = "which comes from a newer publication", "because that version may be newer"
 	type items = []engine.Item
 	type change = func(*rollout.StandingOffer, *Entry)
@@ -63,6 +66,7 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"reinstalling":     {items{{File: fw("2"), State: engine.Waiting, Stamp: "A:2", Installed: engine.Version{SHA256: "2"}}}, nil, engine.UpToDate},
 		"published again":  {items{has("3", "A:1 B:1"), ignored("2", newer)}, nil, engine.Behind},
 		"too old":          {items{has("2", "")}, nil, engine.UnknownLag},
+		"too old, older":   {items{has("1", "")}, nil, engine.Behind},
 		"too old, hotfix":  {items{{File: fw("3"), State: engine.OK, Seen: "A:3"}}, nil, engine.UnknownLag},
 		"too old, deleted": {items{ignored("2", newer)}, nil, engine.UnknownLag},
 		"full, installed":  {items{has("2", "")}, full, engine.UpToDate},

@@ -23,7 +23,7 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 		if d := &devices[i]; !d.Missing {
 			entry := answers[d.id()]
 			entry.Inboxes = append(entry.Inboxes, rollout.Snapshot{Command: d.Command, Inventory: d.answer})
-			entry.Outdated = entry.Outdated || d.Error != "" || d.Unknown == UnknownRelease
+			entry.Outdated = entry.Outdated || d.Error != ""
 			entry.Fallback = cmp.Or(reportedFallback(entry.Inboxes, engine.Behind), fleet[d.key].Fallback)
 			entry.Suspect = cmp.Or(reportedFallback(entry.Inboxes, engine.UnknownLag), fleet[d.key].Suspect)
 			entry.Declines = fleet[d.key].Declines
@@ -39,6 +39,9 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 		}
 		member, _ := policy.Member(d.key)
 		c := entry.Compare(member, offers)
+		if d.Unknown == UnknownRelease {
+			c.Lag = max(c.Lag, engine.UnknownLag)
+		}
 		if c.Lag == engine.UnknownLag {
 			d.incomparable = c.Reason
 			d.isSuspect = c.IsSuspect

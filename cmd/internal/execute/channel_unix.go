@@ -21,15 +21,20 @@ type request struct {
 	Env   [][]byte
 	Group int // the process group that a command under a lease joins; zero for a new one
 	Until time.Duration
+
+	ReportSIGTERM bool // from now on, the guard reports each SIGTERM that it receives
 }
 
-// A response is sent from a guard to zyre: one when the command starts, and one when it exits.
+// A response is sent from a guard to zyre: one when the command starts, one when it exits, and an empty one
+// after its last leftover has exited.
 type response struct {
 	Errno   syscall.Errno // why it could not start
 	Group   int           // the process group that it started in
 	Status  syscall.WaitStatus
 	Overdue bool // the guard stopped it because of its deadline
-	Left    bool // other processes still run; the guard exits after the last one
+	Left    bool // other processes still run
+
+	GotSIGTERM bool // the guard has received that signal; such a response can arrive at any time
 }
 
 // channel is one end of the socket between zyre and a guard. One goroutine may send while another

@@ -120,6 +120,8 @@ var (
 	ErrStopped = errors.New("the command was stopped because zyre is shutting down")
 	// ErrOverdue means that a command was stopped because of Command.Until.
 	ErrOverdue = errors.New("the command was stopped because its deadline passed")
+	// ErrGuardDied means that a command was stopped because its guard was killed.
+	ErrGuardDied = errors.New("the command was stopped because its " + guardName + " process was killed")
 )
 
 // Check returns an error if the arguments after "--" cannot be run.

@@ -19,15 +19,37 @@ const maxIdleGuards = 8
 // A guardPool holds a supervisor's idle guards. They are reused because starting one takes several
 // times as long as a short command.
 type guardPool struct {
+	onSIGTERM func() // see Supervisor.OnSIGTERM; may be nil
+
 	mu   sync.Mutex
 	idle []*guardProcess // guarded by mu
 }
 
 // A guardProcess is zyre's handle to a guard.
 type guardProcess struct {
-	process *exec.Cmd
-	channel *channel
-	mark    string
+	process   *exec.Cmd
+	channel   *channel
+	mark      string
+	responses chan response // those about commands; closed when the guard has exited
+}
+
+// maxResponses is the number of responses that a guard sends about one command.
+const maxResponses = 3
+
+// listen receives the guard's responses, even while it is idle.
+func (r *guardProcess) listen(onSIGTERM func()) {
+	defer close(r.responses)
+	for {
+		var next response
+		if r.channel.receive(&next) != nil {
+			return
+		}
+		if next.GotSIGTERM {
+			onSIGTERM()
+		} else {
+			r.responses <- next
+		}
+	}
 }
 
 // start asks a guard to run a command with the given standard streams. An idle guard may have died, so
@@ -83,7 +105,7 @@ func (pool *guardPool) take() (r *guardProcess, isNew bool, err error) {
 	if r != nil {
 		return r, false, nil
 	}
-	r, err = startGuardProcess()
+	r, err = pool.startGuard()
 	return r, true, err
 }
 
@@ -109,7 +131,7 @@ func (pool *guardPool) close() {
 	pool.idle = nil
 }
 
-func startGuardProcess() (*guardProcess, error) {
+func (pool *guardPool) startGuard() (*guardProcess, error) {
 	self, err := selfPath()
 	if err != nil {
 		return nil, err
@@ -120,7 +142,7 @@ func startGuardProcess() (*guardProcess, error) {
 	}
 	defer parent.Close()
 	defer child.Close()
-	r := &guardProcess{mark: rand.Text()}
+	r := &guardProcess{mark: rand.Text(), responses: make(chan response, maxResponses)}
 	r.channel, err = newChannel(parent)
 	if err != nil {
 		return nil, err
@@ -134,6 +156,10 @@ func startGuardProcess() (*guardProcess, error) {
 	if err := r.process.Start(); err != nil {
 		return nil, errors.Join(err, r.channel.conn.Close())
 	}
+	if pool.onSIGTERM != nil {
+		_ = r.channel.send(request{ReportSIGTERM: true}) // If the guard has died, the next request fails too.
+	}
+	go r.listen(pool.onSIGTERM)
 	return r, nil
 }
 

@@ -34,6 +34,8 @@ type guard struct {
 	command      int  // the command's PID, until it exits
 	overdue      bool // the guard is stopping the command because of its deadline
 	hasLeftovers bool // the command has exited, but some descendants have not
+
+	sigterms <-chan os.Signal // the signals to report; nil unless zyre has asked for that
 }
 
 // An incoming is a request together with the file descriptors that preceded it.
@@ -47,6 +49,8 @@ func runGuard(mark string) error {
 	// the default dispositions, even if zyre was started with them ignored.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM,
 		syscall.SIGPIPE, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU, syscall.SIGCONT)
+	sigterms := make(chan os.Signal, 1)
+	signal.Notify(sigterms, syscall.SIGTERM)
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
 	zyre, err := newChannel(os.Stdin)
@@ -59,7 +63,7 @@ func runGuard(mark string) error {
 	}
 	requests := make(chan incoming)
 	go g.listen(requests)
-	g.watch(requests, children)
+	g.watch(requests, children, sigterms)
 	g.members.killUntil(g.reap)
 	return nil
 }
@@ -78,9 +82,8 @@ func (g *guard) listen(requests chan<- incoming) {
 	}
 }
 
-// watch is the guard's main loop. It returns when zyre closes the socket, the deadline passes, or the
-// last leftover of a command exits.
-func (g *guard) watch(requests <-chan incoming, children <-chan os.Signal) {
+// watch is the guard's main loop. It returns when zyre closes the socket, or the deadline passes.
+func (g *guard) watch(requests <-chan incoming, children, sigterms <-chan os.Signal) {
 	for {
 		var poll <-chan time.Time
 		switch {
@@ -94,12 +97,18 @@ func (g *guard) watch(requests <-chan incoming, children <-chan os.Signal) {
 			if !ok {
 				return
 			}
+			if a.ReportSIGTERM {
+				g.sigterms = sigterms
+			}
 			g.handle(a)
+		case <-g.sigterms:
+			g.send(response{GotSIGTERM: true})
 		case <-children:
 		case <-poll:
 		}
 		if empty := g.reap(); empty && g.hasLeftovers {
-			return
+			g.hasLeftovers = false
+			g.send(response{})
 		}
 		if g.deadline.mustKill() {
 			g.overdue = true
@@ -110,6 +119,10 @@ func (g *guard) watch(requests <-chan incoming, children <-chan os.Signal) {
 			g.members.signal(syscall.SIGTERM)
 		}
 	}
+}
+
+func (g *guard) send(r response) {
+	_ = g.zyre.send(r) // If zyre has died, listen notices that.
 }
 
 // handle starts a command, or renews the deadline if the request has no arguments.
@@ -129,7 +142,7 @@ func (g *guard) handle(a incoming) {
 		r = g.start(a)
 	}
 	// Send this first: if the guard is killed, zyre may need the group to find the command.
-	_ = g.zyre.send(r) // If zyre has died, listen notices that.
+	g.send(r)
 	for _, fd := range a.files {
 		_ = syscall.Close(fd) // The command has its own copy.
 	}
@@ -220,7 +233,11 @@ func (g *guard) reap() (empty bool) {
 	if end != nil {
 		end.Left = !empty
 		g.hasLeftovers = !empty
-		_ = g.zyre.send(end) // If zyre has died, listen notices that.
+		if len(g.sigterms) > 0 { // It may explain the exit, so zyre must learn of it first.
+			<-g.sigterms
+			g.send(response{GotSIGTERM: true})
+		}
+		g.send(*end)
 	}
 	return empty
 }

@@ -226,14 +226,41 @@ func TestGuardsAreReusedAndReplaced(t *testing.T) {
 	}
 	dead := s.guards.idle[0]
 	dead.process.Process.Kill()
-	dead.channel.receive(new(response)) // waits for its exit
+	<-dead.responses // waits for its exit
 	r := startScript(t.Context(), t, s, Command{}, UntilReported()+`sleep 600 & echo $PPID; wait`)
 	pid, _ := strconv.Atoi(r.line())
 	if pid <= 0 || pid == dead.process.Process.Pid {
 		t.Fatalf("the new guard is %d", pid)
 	}
 	syscall.Kill(pid, syscall.SIGKILL)
-	r.wantEnd("", errGuardDied)
+	r.wantEnd("", ErrGuardDied)
+}
+
+func TestAGuardReportsSIGTERM(t *testing.T) {
+	s := newSupervisor(t)
+	reports := make(chan bool, 1)
+	s.OnSIGTERM(func() { reports <- true })
+	wantReport := func(guard, when string) {
+		t.Helper()
+		pid, _ := strconv.Atoi(strings.TrimSpace(guard))
+		if pid <= 0 || syscall.Kill(pid, syscall.SIGTERM) != nil {
+			t.Fatalf("guard %q does not exist %s", guard, when)
+		}
+		select {
+		case <-reports:
+		case <-time.After(time.Minute):
+			t.Fatalf("no report %s", when)
+		}
+	}
+	r := startScript(t.Context(), t, s, Command{NoDaemons: true}, `echo $PPID; read line; { while kill -0 $$; do :; done; } &`)
+	guard := r.line()
+	wantReport(guard, "while its command runs")
+	r.input.Close()
+	r.wantEnd("", nil)
+	wantReport(guard, "after the command's last process has exited")
+	if next, _, err := run(s, "", "sh", "-c", "echo $PPID"); strings.TrimSpace(next) != guard || err != nil {
+		t.Errorf("guard %s was replaced by %s: %v", guard, next, err)
+	}
 }
 
 func TestIdleGuardsAreLimited(t *testing.T) {
@@ -241,7 +268,7 @@ func TestIdleGuardsAreLimited(t *testing.T) {
 	var last *guardProcess
 	for range 9 {
 		var err error
-		if last, err = startGuardProcess(); err != nil {
+		if last, err = s.guards.startGuard(); err != nil {
 			t.Fatal(err)
 		}
 		s.guards.keep(last)

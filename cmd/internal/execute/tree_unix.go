@@ -3,7 +3,6 @@
 package execute
 
 import (
-	"errors"
 	"os"
 	"slices"
 	"sync"
@@ -15,9 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
-
-// errGuardDied is the result of a command whose guard was killed.
-var errGuardDied = errors.New("the command was stopped because its " + guardName + " process was killed")
 
 // A tree is a command's process and all its descendants.
 type tree struct {
@@ -49,21 +45,22 @@ func newTree(pool *guardPool, r *guardProcess, o request) *tree {
 
 // follow reads the guard's responses, and finally returns the guard to the pool or shuts it down.
 func (t *tree) follow(pool *guardPool, r *guardProcess, o request) {
-	var last response
-	err := r.channel.receive(&last)
-	if err == nil && last.Group != 0 {
+	last, isAlive := <-r.responses
+	if last.Group != 0 {
 		t.begin(last.Group)
 		defer t.members.lineage.stop() // Only begin sets the field.
-		err = r.channel.receive(&last)
+		last, isAlive = <-r.responses
 	}
 	t.result = resultOf(last, o)
-	switch {
-	case err != nil:
-		t.result = errGuardDied
-		t.retire(r)
-	case last.Left:
+	if !isAlive {
+		t.result = ErrGuardDied
+	}
+	if last.Left {
 		close(t.exited)
-		_ = r.channel.receive(&last) // The guard sends nothing more, so this waits for its exit.
+		_, isAlive = <-r.responses
+	}
+	switch {
+	case !isAlive:
 		t.retire(r)
 	case t.release() && !last.Overdue:
 		pool.keep(r)

@@ -14,8 +14,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
-// guardPool is empty on Windows, where the system kills a tree when zyre exits.
-type guardPool struct{}
+// guardPool holds no guards on Windows, where the system kills a tree when zyre exits.
+type guardPool struct {
+	onSIGTERM func() // never called
+}
 
 func (*guardPool) close() {}
 

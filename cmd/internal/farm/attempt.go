@@ -11,6 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -23,7 +25,7 @@ type Verdict string
 const (
 	OK      Verdict = "ok"
 	Failed  Verdict = "failed"
-	InDoubt Verdict = "in doubt" // its worker was lost, and it may have run
+	InDoubt Verdict = "in doubt" // its worker was lost or stopped, and it may have run
 	Stopped Verdict = "stopped"  // it was still running when the run was aborted
 )
 
@@ -43,7 +45,7 @@ type Result struct {
 	HasLostFiles bool          // a file could not be returned or read, so Tests may be incomplete
 
 	IsFlaky bool      // the verdict is OK, but only after a retry
-	Retried []*Result // the job's other attempts that failed
+	Retried []*Result // the job's other attempts that failed, or are in doubt and have output
 }
 
 // A rejection is the reason why a worker did not start a job.
@@ -71,7 +73,10 @@ type attempt struct {
 	hasStdout bool
 	err       error
 
-	settle func() // reports settlingMark to the dispatcher; nil if the attempt does not expect one
+	settle       func()        // reports settlingMark to the dispatcher; nil if the attempt does not expect one
+	settlesError bool          // it also expects one for a failure
+	settling     chan struct{} // closed when that mark has arrived; set together with settle
+	isFailing    bool          // it has reported a failure; set before settling is closed
 }
 
 func newAttempt(job *Job, w *worker, caps capabilities, options Options) *attempt {
@@ -89,10 +94,6 @@ func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 		a.err = a.callWorker(ctx, m, cfg)
 	} else {
 		a.err = a.callService(ctx, m, cfg)
-	}
-	_, hasVerdict := errors.AsType[*service.Failure](a.err)
-	if wasSettling := a.end != nil && a.end.Error != ""; wasSettling && !hasVerdict {
-		a.err = service.Fail(codeFailed, a.end.Error) // The run or the worker has ended first, so the failure stands.
 	}
 	a.live.flush()
 	if a.Took == 0 { // The worker did not report a duration.
@@ -165,6 +166,8 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 
 // callWorker sends the job to a Worker.
 func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) error {
+	ctx, cancel := a.withTimeToSettle(ctx)
+	defer cancel()
 	opts := a.callOptions()
 	if a.caps.runID != "" {
 		opts = append(opts, service.Line(runHeader, a.caps.runID))
@@ -173,6 +176,9 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 		opts = append(opts, service.Line(timeoutHeader, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
 	}
 	if a.settle != nil {
+		opts = append(opts, service.Line(settleAllHeader, "1"))
+	}
+	if a.settlesError {
 		opts = append(opts, service.Line(settleHeader, "1"))
 	}
 	body := a.options.encode()
@@ -205,11 +211,14 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 		a.hasStdout = a.hasStdout || mark == stdoutMark
 		return a.addOutput(Stream(mark), rest)
 	case settlingMark:
-		if a.settle != nil {
-			a.settle()
-			a.settle = nil
+		if err := a.handleChunk(endMark, rest); err != nil {
+			return err
 		}
-		return a.handleChunk(endMark, rest)
+		if a.settle != nil && !clock.IsClosed(a.settling) {
+			a.isFailing = a.end.Error != ""
+			close(a.settling)
+			a.settle()
+		}
 	case endMark:
 		var end exitInfo
 		if err := json.Unmarshal(rest, &end); err != nil {
@@ -217,7 +226,7 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 		}
 		a.end = &end
 		a.Exit = end.Exit
-		a.launch = launchOf(end, a.caps)
+		a.launch = launchOf(end)
 		a.Took = time.Duration(max(end.Millis, 0)) * time.Millisecond
 	}
 	return nil
@@ -229,14 +238,17 @@ func (a *attempt) classify(ctx context.Context) {
 	// From any other instance, these codes are the service's own and mean that the job failed.
 	isFromWorker := isFailure && a.caps.isFarmWorker
 	wasNotStarted := isFromWorker && slices.Contains([]int{codeNoEndpoint, codeNoRun}, failure.Code)
+	// A bridge forwards only the code and text of a failure.
+	wasInterrupted := errors.Is(a.err, naming.ErrInterrupted) || a.caps.isBridge && errors.Is(a.err, naming.ErrServiceEnded)
 	switch {
 	case a.err == nil:
 		a.Verdict = OK
 	case ctx.Err() != nil && !isFailure:
 		a.Verdict = Stopped
 		a.Reason = "it was still running when the run ended"
-	case errors.Is(a.err, service.ErrInDoubt):
+	case errors.Is(a.err, service.ErrInDoubt) || wasInterrupted:
 		a.Verdict = InDoubt
+		a.Exit = noExit // That of settlingMark may be the effect of a signal.
 		a.Reason = reasonLost
 		if isFailure {
 			a.Reason = failure.Text

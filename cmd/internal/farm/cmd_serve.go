@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -126,6 +127,8 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	}
 	commands := execute.NewSupervisor()
 	defer commands.Close()
+	signals := &signalLog{}
+	commands.OnSIGTERM(signals.noteBroadcast)
 	f.mesh.Discard = true
 	return f.mesh.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		if err := f.mesh.AwaitServeRule(ctx, cmd, m.Node(), name); err != nil {
@@ -136,7 +139,8 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 		h := &handler{command: command, out: out}
 		w, err := Serve(m, WorkerConfig{
 			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, AllowSetup: f.allowSetup, Run: h.answer,
-			Warn: func(err error) { cmd.PrintErrf("zyre: %s\n", console.Escape(err.Error())) },
+			Warn:    func(err error) { cmd.PrintErrf("zyre: %s\n", console.Escape(err.Error())) },
+			signals: signals,
 		})
 		if err != nil {
 			return err
@@ -147,7 +151,10 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 		}
 		<-ctx.Done()
 		if lifecycle.FirstSignal(ctx) == syscall.SIGTERM {
-			w.noteSIGTERM()
+			signals.noteSIGTERM()
+			if runtime.GOOS == "windows" { // There, it stands for a console event, which all processes receive.
+				signals.noteBroadcast()
+			}
 		}
 		return f.drain.Finish(commands, w.Close)
 	})

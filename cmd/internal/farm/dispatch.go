@@ -213,7 +213,7 @@ func (d *dispatcher) wantsInput() bool {
 
 // startJobs starts the queued jobs for which a worker has a free slot.
 func (d *dispatcher) startJobs(ctx context.Context) {
-	if d.cfg.FailFast && len(d.settling) > 0 {
+	if d.cfg.FailFast && d.isFailureSettling() {
 		return
 	}
 	limit := min(cmp.Or(d.cfg.Jobs, maxSlots), maxSlots) + min(len(d.settling), maxSettling)
@@ -225,9 +225,9 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 		}
 		a := newAttempt(d.queue[i], w, w.caps, Options{Env: d.cfg.Env, Return: d.cfg.Return})
 		a.live = newLineSplitter(&d.cfg, Lines{Job: a.Job, Worker: w.peer}, func(u update) { d.updates <- u })
-		if d.cfg.Idempotent || a.retries >= d.cfg.Retries { // Any other failure is retried anyway, and without a delay.
-			a.settle = func() { d.updates <- update{settling: a} }
-		}
+		a.settle = func() { d.updates <- update{settling: a} }
+		a.settling = make(chan struct{})
+		a.settlesError = d.cfg.Idempotent || a.retries >= d.cfg.Retries // Any other failure is retried anyway, and without a delay.
 		d.queue = slices.Delete(d.queue, i, i+1)
 		w.running++
 		d.running[a] = true
@@ -250,10 +250,6 @@ func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
 	}
 	a.worker.rejectedAt = time.Time{}
 	a.mustMove = false
-	if d.movesInterrupted(a) {
-		a.Verdict = InDoubt
-		a.Reason = reasonLost
-	}
 	d.judgeWorker(a)
 	d.readReports(a)
 	if a.Verdict == OK || ctx.Err() != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -90,7 +91,7 @@ func TestARunEndsWithoutWorkers(t *testing.T) {
 		r := start(t.Context(), caller, Config{Idempotent: true}, 5, "sleep 10s")
 		time.Sleep(15 * time.Second)
 		w.Kill()
-		r.want(t, "all workers were lost", map[string]int{slept: 1, "in doubt: its worker was lost, and no other worker took over": 1})
+		r.want(t, "all workers were lost", map[string]int{slept: 1, "in doubt: begun its worker was lost, and no other worker took over": 1})
 		r.wantWithin(t, 21*time.Second)
 	})
 }
@@ -116,7 +117,7 @@ func TestAnInterruptStopsTheJobs(t *testing.T) {
 		start(ctx, caller, Config{}, 9, "sleep 1h").want(t, "interrupted", map[string]int{"stopped: begun it was still running when the run ended": 2})
 		r := start(t.Context(), caller, Config{}, 2, "sleep 1s")
 		r.want(t, "", map[string]int{slept: 2})
-		r.wantWithin(t, 2*time.Second)
+		r.wantWithin(t, 2*time.Second+lifecycle.SignalGap)
 	})
 }
 

@@ -44,7 +44,6 @@ func (d *dispatcher) drain(ctx context.Context) (err error) {
 		// It was waiting for a retry, so it must not count as "not run".
 		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
 			last.Reason = "its worker was lost, and no other worker took over"
-			last.Output.Close() // Only completed attempts of a retried job are printed.
 		}
 		err = cmp.Or(err, d.giveUp(job))
 	}

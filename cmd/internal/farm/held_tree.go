@@ -26,7 +26,7 @@ type heldTree struct {
 	*preparation
 	caps     capabilities
 	opts     []service.CallOption
-	needsEnd atomic.Bool // a setup was requested from a worker that has endEndpoint
+	needsEnd atomic.Bool // a setup was requested
 
 	notices  int // from the worker
 	setupErr error
@@ -74,7 +74,7 @@ func (h *heldTree) request() ([]byte, []service.CallOption) {
 		opts = append(opts, service.Line(setupHeader, "1"))
 	}
 	order := h.cfg.Tree.Order
-	if !h.caps.hasOrder || len(order) == 0 {
+	if len(order) == 0 {
 		return h.cfg.Tree.Packed, opts
 	}
 	return slices.Concat(order, h.cfg.Tree.Packed), append(opts, service.Line(orderHeader, strconv.Itoa(len(order))))
@@ -91,11 +91,8 @@ func (h *heldTree) handleChunk(ctx context.Context, mark byte, rest []byte) erro
 		}
 		return err
 	case readyMark:
-		if h.caps.hasOptions && !h.caps.hasOrder {
-			h.report(update{notice: h.worker.label() + " runs an older zyre: it does not keep the order of file times, or the servers that --setup starts"})
-		}
 		if h.cfg.hasHooks() {
-			h.needsEnd.Store(h.caps.hasTeardown)
+			h.needsEnd.Store(true)
 			h.setupErr = h.runSetup(ctx, h.caps)
 		}
 		if h.setupErr == nil {
@@ -139,5 +136,7 @@ func (h *heldTree) reportTeardown(callErr error) {
 			notice:            fmt.Sprintf("--teardown failed on %s: %.1000s", h.worker.label(), end.Error),
 			hasTeardownFailed: h.setupErr == nil,
 		})
+	case end.Exit != 0:
+		h.showOutput(Teardown, &h.teardown.Output) // The worker was shutting down, and has sent a warning instead of an error.
 	}
 }

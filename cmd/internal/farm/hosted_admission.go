@@ -11,8 +11,8 @@ const (
 	spareCalls = 16
 	// callerShares is how many callers can use their whole share of a worker's calls. Package service has the same.
 	callerShares = 4
-	// maxSettlingBody is the size of a request up to which a settling job no longer counts as admitted.
-	maxSettlingBody = 4 << 10
+	// maxSettlingBytes limits the requests of the settling jobs that no longer count as admitted.
+	maxSettlingBytes = 16 << 20
 )
 
 // admissions counts the jobs that a worker has accepted. The limit of its endpoint is much higher, because that
@@ -21,6 +21,23 @@ type admissions struct {
 	mu       sync.Mutex
 	byCaller map[zyre.ID]int
 	total    int
+
+	settlingBytes int
+}
+
+// reserveSettling counts the request of a settling job, unless that exceeds maxSettlingBytes.
+func (a *admissions) reserveSettling(size int) (release func(), ok bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.settlingBytes+size > maxSettlingBytes {
+		return nil, false
+	}
+	a.settlingBytes += size
+	return func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.settlingBytes -= size
+	}, true
 }
 
 // admit counts a job, unless that exceeds the limits of a worker with that many slots. release may be called twice.

@@ -20,7 +20,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 		return nil, service.ErrBusy
 	}
 	defer release()
-	isSmall := len(r.Body) <= maxSettlingBody
+	size := len(r.Body)
 	t, err := w.newTask(ctx, r)
 	if err != nil {
 		return nil, service.Fail(codeBadRequest, err.Error())
@@ -38,21 +38,24 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 		t.Dir = run.checkout.Tree
 		t.Env = append(t.Env, run.checkout.Env()...)
 	}
-	if !w.takeSlot(running) {
+	if !w.beginTask(running, t) {
 		return nil, service.ErrBusy
 	}
 	end, err := w.runInSlot(running, t, run)
 	<-w.slots
-	if w.wasStoppedByShutdown(err) {
-		return nil, errWorkerStopped
-	}
-	if t.beginSettling(ctx, end, err) {
-		if isSmall {
+	hasSetupFailed := t.Hook == Setup && err != nil
+	switch {
+	case w.isInDoubt(t, err):
+	case t.beginSettling(ctx, end, err):
+		if unreserve, ok := w.admissions.reserveSettling(size); ok {
+			defer unreserve()
 			release()
 		}
-		w.awaitSIGTERM(t)
+		t.awaitSettled()
+	case wasKilled(err) || hasSetupFailed:
+		t.awaitSettled()
 	}
-	if w.failedWithMachine(t, err) {
+	if w.isInDoubt(t, err) {
 		return nil, errWorkerStopped
 	}
 	chunk := end.chunk()

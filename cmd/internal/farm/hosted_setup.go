@@ -27,14 +27,14 @@ var (
 
 // A hostedSetup is what a run's setup leaves for the end of the run.
 type hostedSetup struct {
-	options    Options
+	task       *Task
 	background *execute.Background              // nil if it left no processes
 	output     atomic.Pointer[tree.SetupOutput] // nil if its files must not be kept
 }
 
 // runSetup runs the setup command of a run, and keeps its files and background processes.
 func (w *Worker) runSetup(ctx context.Context, t *Task, run *hostedRun) (exitInfo, error) {
-	setup := &hostedSetup{options: t.Options}
+	setup := &hostedSetup{task: t}
 	if !run.hasSetup || !run.setup.CompareAndSwap(nil, setup) {
 		return exitInfo{Exit: noExit, NotStarted: true}, errSecondSetup
 	}
@@ -104,14 +104,21 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 		return
 	}
 	var end exitInfo
-	if setup.options.Teardown != "" {
-		end = w.runTeardown(ctx, r, run, setup.options)
+	var isExcused bool
+	if setup.task.Options.Teardown != "" {
+		end, isExcused = w.runTeardown(ctx, r, run, setup.task)
+	}
+	// A setup that was signaled may have created only some of its files, and a teardown that has failed may have
+	// removed only some.
+	areFilesWhole := !setup.task.wasSignaled() && end.Error == ""
+	if isExcused {
+		run.tell("warning: --teardown failed during the worker's shutdown: " + end.Error)
+		end.Error = "" // The setup's servers may already be gone, so this must not fail the run.
 	}
 	if setup.background != nil {
 		setup.background.Stop(func(warning string) { run.tell("--setup: " + warning) })
 	}
-	// A teardown that has failed may have removed only some of the files.
-	if output := setup.output.Load(); output != nil && end.Error == "" {
+	if output := setup.output.Load(); output != nil && areFilesWhole {
 		if err := output.Keep(context.WithoutCancel(ctx)); err != nil {
 			run.tell(notKeptNotice + err.Error())
 		}
@@ -119,11 +126,13 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 	_ = r.Send(ctx, end.chunk()) // A caller that misses it warns the user.
 }
 
-func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hostedRun, options Options) exitInfo {
+// runTeardown runs the teardown of a setup. isExcused means that it has failed, but that a shutdown has signaled it or the
+// setup's processes.
+func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hostedRun, setup *Task) (_ exitInfo, isExcused bool) {
 	endpoint := w.cfg.Service + jobEndpoint
 	if !access.AllowsService(w.guard.Policy(), r.CallerKey, access.Call, endpoint, nil) {
 		w.cfg.Warn(fmt.Errorf("--teardown of %v: %w", r.Caller, errTeardownDenied))
-		return exitInfo{Exit: noExit, NotStarted: true, Error: errTeardownDenied.Error()}
+		return exitInfo{Exit: noExit, NotStarted: true, Error: errTeardownDenied.Error()}, false
 	}
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), teardownTimeout, errTeardownTimeout)
 	defer cancel()
@@ -134,14 +143,20 @@ func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hoste
 			return nil
 		})
 	}
-	end, err := w.runTask(ctx, &Task{
-		Request: r, Hook: Teardown, Options: options, Dir: run.checkout.Tree, Env: run.checkout.Env(),
-		Stdout: output(stdoutMark), Stderr: output(stderrMark),
-	})
-	if err != nil {
-		end.Error = err.Error()
+	t := &Task{
+		Request: r, Hook: Teardown, Options: setup.Options, Dir: run.checkout.Tree, Env: run.checkout.Env(),
+		Stdout: output(stdoutMark), Stderr: output(stderrMark), broadcast: w.signals.nextBroadcast(),
 	}
-	return end
+	end, err := w.runTask(ctx, t)
+	if err == nil && t.wasSignaled() {
+		err = errSignaled
+	}
+	if err == nil {
+		return end, false
+	}
+	end.Error = err.Error()
+	t.awaitSettled()
+	return end, setup.broadcast.hasHappenedBy(t.settlesAt()) || w.isInDoubt(t, err)
 }
 
 // isUndoingSetup reports whether an earlier run from an origin is still ending. Its teardown or its

@@ -6,11 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -238,13 +241,98 @@ func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) 
 	})
 }
 
-func TestATeardownNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
-	cfg := &Config{Options: Options{Teardown: "x"}}
-	released := capabilities{hasWorkspace: true, hasOptions: true, allowsSetup: true}
-	strict := capabilities{hasWorkspace: true, hasOptions: true, hasTeardown: true}
-	if released.check(cfg) != errNoTeardown || strict.check(cfg) != errSetupNotAllowed {
-		t.Errorf("got %v and %v", released.check(cfg), strict.check(cfg))
+func TestARunNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
+	withTree := &Config{Tree: &tree.Snapshot{}}
+	withEnv := &Config{Options: Options{Env: []string{"A=b"}}}
+	for _, c := range []struct {
+		keys string
+		cfg  *Config
+		want error
+	}{
+		{"", &Config{}, nil},
+		{"options", withTree, errNoWorkspace},
+		{"options workspace order teardown", withTree, nil},
+		{"options workspace order", withTree, errUnsupported},
+		{"options workspace teardown", withTree, errUnsupported},
+		{"workspace order teardown", withTree, errUnsupported},
+		{"setup", withEnv, errUnsupported},
+		{"options", withEnv, errSetupNotAllowed},
+		{"options setup", withEnv, nil},
+	} {
+		metadata := `"zyre-jobs":"1"`
+		for key := range strings.FieldsSeq(c.keys) {
+			metadata += `,"zyre-` + key + `":"1"`
+		}
+		pong := fmt.Appendf(nil, `{"id":"%v","metadata":{%s}}`, zyre.ID{1}, metadata)
+		check.Equal(t, c.keys, parseCapabilities(pong, zyre.ID{1}).check(c.cfg), c.want)
 	}
+}
+
+func TestATeardownOnlyWarnsAfterABroadcast(t *testing.T) {
+	const ms = time.Millisecond
+	// The setup ends after 10 s, the job after 20 s, and the teardown after 30 s.
+	for _, c := range []struct {
+		name              string
+		teardown          error
+		broadcast         time.Duration
+		wantErr           string
+		wantWarning, kept bool
+	}{
+		{"before the teardown", &execute.FailedError{Code: 1}, 15 * time.Second, "", true, false},
+		{"just after it", &execute.FailedError{Code: 1}, 30199 * ms, "", true, false},
+		{"too late", &execute.FailedError{Code: 1}, 30201 * ms, "--teardown failed", false, false},
+		{"the end of --drain", execute.ErrStopped, time.Hour, "", true, false},
+		{"a teardown with a trap", nil, 25 * time.Second, "", true, false},
+		{"a teardown that succeeds", nil, 15 * time.Second, "", false, true},
+		{"a setup with a trap", nil, 10199 * ms, "", false, false},
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+			dir := t.TempDir()
+			var w *Worker
+			run := func(_ context.Context, task *Task) error {
+				if task.Hook == Setup {
+					time.AfterFunc(c.broadcast, w.signals.noteBroadcast)
+					os.WriteFile(filepath.Join(task.Dir, "made"), nil, 0o600)
+				}
+				time.Sleep(map[Hook]time.Duration{Setup: 10 * time.Second, "": 9800 * ms, Teardown: 10 * time.Second}[task.Hook])
+				if task.Hook == Teardown {
+					fmt.Fprintln(task.Stderr, "no server")
+					return c.teardown
+				}
+				return nil
+			}
+			space := check.Must(tree.OpenWorkspace(t.Context(), dir, spaceLimit))
+			w = serve(lan, WorkerConfig{Service: "test", Run: run, AllowSetup: true, Workspace: space})
+			r := start(t.Context(), caller, withHooks(t, "ok", "ok"), 1, "job")
+			r.done.Wait()
+			check.NoError(t, w.Close(t.Context()))
+			if (r.err == nil) != (c.wantErr == "") || !strings.Contains(fmt.Sprint(r.err), c.wantErr) {
+				t.Errorf("%s: the run has ended with %v", c.name, r.err)
+			}
+			check.Equal(t, c.name+": a warning", r.countNotices("during the worker's shutdown") == 1, c.wantWarning)
+			check.Equal(t, c.name+": the output", r.countNotices("no server") == 1, c.teardown != nil)
+			check.Equal(t, c.name+": kept files", len(check.Must(filepath.Glob(filepath.Join(dir, "*", "kept")))) == 1, c.kept)
+		})
+	}
+}
+
+func TestASetupThatFailsJustBeforeAShutdownIsInDoubt(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		var w *Worker
+		var isSignaled bool
+		run := func(_ context.Context, task *Task) error {
+			if isSignaled {
+				return nil
+			}
+			isSignaled = true
+			time.AfterFunc(199*time.Millisecond, w.signals.noteBroadcast)
+			return &execute.FailedError{Code: 1}
+		}
+		space := check.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		w = serve(lan, WorkerConfig{Service: "test", Run: run, AllowSetup: true, Workspace: space})
+		defer w.Close(t.Context())
+		start(t.Context(), caller, withHooks(t, "ok", ""), 1, "job").want(t, "", map[string]int{"ok:": 1})
+	})
 }
 
 func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
@@ -12,49 +13,151 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// exitTime is how long a command may take to exit after the SIGTERM of a machine that shuts down.
-const exitTime = 2 * time.Second
+// A command that a shutdown has signaled has no result, whatever its exit code: a test runner exits with 1 as it does
+// after a failed test, and a script with a trap may exit with 0. The worker cannot see the signals of its commands.
+// But a shutdown that signals them also signals their guards, whereas one that lets them finish signals only zyre.
 
-// errWorkerStopped leaves a job in doubt.
-var errWorkerStopped = service.Fail(codeStopped, "the worker was stopped")
+var (
+	// errWorkerStopped leaves a job in doubt.
+	errWorkerStopped = service.Fail(codeStopped, "the worker was stopped")
+	// errSignaled replaces the success of a command that a shutdown has signaled.
+	errSignaled = errors.New("the command may not have finished, because a shutdown signaled it")
+)
 
-// noteSIGTERM records that the worker's process has received that signal. Call it before Close.
-func (w *Worker) noteSIGTERM() { w.terminatedAt.Store(new(time.Now())) }
+// A broadcast is a SIGTERM for all of the worker's processes. It is created before it happens.
+type broadcast struct {
+	happened chan struct{}
+	at       time.Time // valid once happened is closed
+}
 
-// wasStoppedByShutdown reports whether the worker's shutdown ended a job, which is then in doubt
-// rather than failed. A service manager signals the command and the worker in no particular order, so
-// after a SIGTERM or SIGKILL this waits briefly to see whether the worker is signaled too.
-func (w *Worker) wasStoppedByShutdown(err error) bool {
-	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.IsFromOutside() {
-		return clock.Sleep(w.closing, lifecycle.SignalGap) != nil
+// hasHappenedBy reports whether the broadcast has happened, and no later than t.
+func (b *broadcast) hasHappenedBy(t time.Time) bool {
+	return clock.IsClosed(b.happened) && !b.at.After(t)
+}
+
+// A signalLog records the SIGTERMs of a worker and of its guards.
+type signalLog struct {
+	mu          sync.Mutex
+	next        *broadcast // guarded by mu; nil until a task needs it
+	broadcastAt time.Time  // guarded by mu; of the last one
+	workerAt    time.Time  // guarded by mu; zero until the worker's own process is signaled
+}
+
+// nextBroadcast returns the first broadcast from now on.
+func (s *signalLog) nextBroadcast() *broadcast {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.next == nil {
+		s.next = &broadcast{happened: make(chan struct{})}
+	}
+	return s.next
+}
+
+// noteBroadcast records that a guard has received SIGTERM.
+func (s *signalLog) noteBroadcast() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.broadcastAt = time.Now()
+	if s.next != nil {
+		s.next.at = s.broadcastAt
+		close(s.next.happened)
+		s.next = nil
+	}
+}
+
+// isBroadcasting reports whether a broadcast may still be on its way to the worker's own process.
+func (s *signalLog) isBroadcasting() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Since(s.broadcastAt) < lifecycle.SignalGap
+}
+
+// noteSIGTERM records that the worker's own process has received that signal.
+func (s *signalLog) noteSIGTERM() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.workerAt = time.Now()
+}
+
+// followsEnd reports whether the worker's SIGTERM came just after the command of t had ended.
+func (s *signalLog) followsEnd(t *Task) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.workerAt.Before(t.endedAt) && !s.workerAt.After(t.settlesAt())
+}
+
+// beginTask takes a slot for t, and reports whether it got one. It refuses during a broadcast, because the worker is
+// about to stop, and the servers that t needs may be gone.
+func (w *Worker) beginTask(ctx context.Context, t *Task) bool {
+	if !w.takeSlot(ctx) {
+		return false
+	}
+	t.broadcast = w.signals.nextBroadcast()
+	if w.signals.isBroadcasting() {
+		<-w.slots
+		return false
+	}
+	return true
+}
+
+// settlesAt returns when the result of t becomes final. A shutdown signals processes in no particular order, so
+// it may reach a command that much earlier than the guard and the worker.
+func (t *Task) settlesAt() time.Time { return t.endedAt.Add(lifecycle.SignalGap) }
+
+// awaitSettled waits until a shutdown can no longer explain the end of t, or has explained it.
+func (t *Task) awaitSettled() {
+	select {
+	case <-t.broadcast.happened:
+	case <-time.After(time.Until(t.settlesAt())):
+	}
+}
+
+// wasSignaled reports whether a broadcast has happened between the start of t and when its result becomes final.
+func (t *Task) wasSignaled() bool { return t.broadcast.hasHappenedBy(t.settlesAt()) }
+
+// isInDoubt reports whether a shutdown has signaled the command of t, whose result is err.
+func (w *Worker) isInDoubt(t *Task, err error) bool {
+	failed, isFailed := errors.AsType[*execute.FailedError](err)
+	switch {
+	case err == nil:
+		// A SIGTERM for the worker alone must not affect the jobs that have just passed.
+		return t.wasSignaled()
+	case isFailed && failed.Signal == "SIGTERM" && w.closing.Err() != nil:
+		return true
+	case isFailed || errors.Is(err, execute.ErrGuardDied):
+		return t.wasSignaled() || w.signals.followsEnd(t)
 	}
 	return errors.Is(err, execute.ErrStopped)
 }
 
-// beginSettling tells the caller of a failed job that its verdict follows later, and reports whether it did. A caller
-// that does not know settlingMark would leave the slot idle meanwhile.
-func (t *Task) beginSettling(ctx context.Context, end exitInfo, err error) bool {
+// wasKilled reports whether a command seems to have been ended by another program, which may end the worker next.
+func wasKilled(err error) bool {
+	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
+		return failed.IsFromOutside()
+	}
+	return errors.Is(err, execute.ErrGuardDied)
+}
+
+// callerSettles reports whether the caller wants settlingMark for a job with the result err. Otherwise, it would leave
+// the slot idle until the verdict arrives.
+func (t *Task) callerSettles(err error) bool {
+	if err == nil || wasKilled(err) {
+		// A caller of 0.9.0 would report a killed job as failed if its worker were killed next.
+		return t.Line(settleAllHeader) == "1"
+	}
 	failed, ok := errors.AsType[*execute.FailedError](err)
-	if !ok || t.Line(settleHeader) != "1" || slices.Contains(toolMissingCodes, failed.Code) {
+	return ok && t.Line(settleHeader) == "1" && !slices.Contains(toolMissingCodes, failed.Code)
+}
+
+// beginSettling tells the caller that the verdict of a job follows later, and reports whether it did.
+func (t *Task) beginSettling(ctx context.Context, end exitInfo, err error) bool {
+	if !t.callerSettles(err) {
 		return false
 	}
-	end.Error = err.Error()
+	if err != nil {
+		end.Error = err.Error()
+	}
 	chunk := end.chunk()
 	chunk[0] = settlingMark
 	return t.Send(ctx, chunk) == nil
-}
-
-// awaitSIGTERM waits for as long as the worker's SIGTERM could still explain the failure of t.
-func (w *Worker) awaitSIGTERM(t *Task) {
-	_ = clock.Sleep(w.closing, lifecycle.SignalGap-time.Since(t.endedAt)) // terminatedAt decides either way
-}
-
-// failedWithMachine reports whether a job has failed at about the time of the worker's SIGTERM. A test runner
-// that catches its own SIGTERM exits as it does after a failed test.
-func (w *Worker) failedWithMachine(t *Task, err error) bool {
-	at := w.terminatedAt.Load()
-	if at == nil || !errors.As(err, new(*execute.FailedError)) {
-		return false
-	}
-	return t.endedAt.Sub(*at) <= exitTime && at.Sub(t.endedAt) <= lifecycle.SignalGap
 }

@@ -2,10 +2,8 @@ package farm
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -41,7 +39,7 @@ func TestAnIdempotentCallMovesWhenItsCommandIsStopped(t *testing.T) {
 }
 
 func TestTheJobOfAPlainServiceThatCloses(t *testing.T) {
-	for idempotent, want := range map[bool]string{true: slept, false: "failed: the service has ended"} {
+	for idempotent, want := range map[bool]string{true: slept, false: "in doubt: the service has ended"} {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			closes := meshtest.AddHost(lan, "closes")
 			check.Must(closes.Mesh.Serve("test", func(ctx context.Context, _ *service.Request) ([]byte, error) {
@@ -66,7 +64,7 @@ func TestOnlyAnInterruptedPlainJobMoves(t *testing.T) {
 		want     string
 	}{
 		{stopped, "", true, slept},
-		{stopped, "", false, "failed: stopped"},
+		{stopped, "", false, slept},
 		{naming.ErrServiceEnded, "", true, "failed: the service has ended"},
 		{naming.ErrServiceEnded, "site", true, slept},
 		{service.Fail(500, "no paper"), "site", true, "failed: no paper"},
@@ -88,108 +86,71 @@ func TestOnlyAnInterruptedPlainJobMoves(t *testing.T) {
 	}
 }
 
-func TestAJobThatFailsWithItsMachineIsInDoubt(t *testing.T) {
-	const ms = time.Millisecond
-	for _, c := range []struct {
-		job    string
-		signal time.Duration // after the end of the command
-		want   Verdict
+// addStopping adds a host whose shutdown has begun, and stalls before it reaches the service "test".
+func addStopping(t *testing.T, lan *zyretest.LAN) (resume func()) {
+	h := meshtest.AddHost(lan, "stopping")
+	answer := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
+	resumed := make(chan error)
+	check.Must(h.Mesh.Serve("test", answer))
+	h.Mesh.Node().OnShutdown("stall", func(context.Context) error { return <-resumed })
+	check.Must(h.Mesh.Serve("acme/newest", answer))
+	go h.Mesh.Node().Shutdown(t.Context())
+	time.Sleep(5 * time.Second)
+	return func() { close(resumed) }
+}
+
+func TestACallToAllReachesTheNodesThatShutDown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		addWorker(lan, "stays", 1, false)
+		defer addStopping(t, lan)()
+		req := callRequest{Mesh: caller.Mesh, Service: "test", All: true, Stderr: io.Discard}
+		check.Must(req.Prepare(t.Context(), console.NewPrinter(io.Discard, false)))
+		answers := 0
+		check.NoError(t, req.GatherAll(t.Context(), nil, 0, func(a callAnswer) error {
+			answers++
+			return a.Err
+		}))
+		check.Equal(t, "answers", answers, 2)
+	})
+}
+
+func TestAStoppingWorkerGetsOnlyTheJobsThatNoOtherTakes(t *testing.T) {
+	busyFor := func(d time.Duration) func(*zyretest.LAN) {
+		return func(lan *zyretest.LAN) {
+			until := time.Now().Add(d)
+			check.Must(meshtest.AddHost(lan, "other").Mesh.Serve("test", func(context.Context, *service.Request) ([]byte, error) {
+				if time.Now().Before(until) {
+					return nil, service.ErrBusy
+				}
+				return nil, nil
+			}))
+		}
+	}
+	broken := func(context.Context, string) WorkerConfig {
+		return WorkerConfig{Slots: 1, Run: func(context.Context, *Task) error { return &execute.StartError{Err: io.EOF} }}
+	}
+	for name, c := range map[string]struct {
+		add  func(*zyretest.LAN)
+		want int // jobs on the stopping worker
 	}{
-		{"fail", -2001 * ms, Failed}, {"fail", -1999 * ms, InDoubt}, {"fail", 199 * ms, InDoubt}, {"fail", 201 * ms, Failed},
-		{"pass", -ms, OK},
+		"alone":                    {func(*zyretest.LAN) {}, 6},
+		"a worker with one slot":   {func(lan *zyretest.LAN) { addWorker(lan, "other", 1, false) }, 0},
+		"a standby":                {busyFor(time.Hour), 6},
+		"a standby that has begun": {busyFor(0), 0},
+		"a broken worker":          {func(lan *zyretest.LAN) { addConfigured(lan, "other", broken) }, 6},
 	} {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-			begun := make(chan bool)
-			w := serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
-				begun <- true
-				time.Sleep(3 * time.Second)
-				return perform(ctx, task)
-			}})
-			r := start(t.Context(), caller, Config{}, 1, c.job)
-			<-begun
-			time.Sleep(3*time.Second + c.signal)
-			w.noteSIGTERM()
-			check.NoError(t, w.Close(t.Context()))
+			c.add(lan)
+			defer addStopping(t, lan)()
+			r := start(t.Context(), caller, Config{}, 6, "sleep 1s")
 			r.done.Wait()
-			check.Equal(t, fmt.Sprint(c), r.results[1].Verdict, c.want)
+			check.NoError(t, r.err)
+			check.Equal(t, name+": jobs on the stopping worker", r.byName["stopping"], c.want)
+			for _, result := range r.results {
+				check.Equal(t, name, result.Verdict, OK)
+			}
 		})
 	}
-}
-
-func TestFailedJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		started := 0
-		defer serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
-			started++
-			return perform(ctx, task)
-		}}).Close(t.Context())
-		r := new(run).start(t.Context(), caller, Config{Jobs: 1}, strings.NewReader(strings.Repeat("fail\npass\n", 100)))
-		r.done.Wait()
-		r.wantWithin(t, 400*time.Millisecond)
-		check.Equal(t, "results", len(r.numbers), 200)
-		check.Equal(t, "in order", slices.IsSorted(r.numbers), true)
-
-		new(run).start(t.Context(), caller, Config{FailFast: true}, strings.NewReader("pass\nfail\npass\n")).done.Wait()
-		check.Equal(t, "with --fail-fast", started, 202)
-
-		began := time.Now()
-		exchange(t, caller, "test.zyre-job", "fail", "x-job", "1")
-		check.Equal(t, "delay of an older caller", time.Since(began).Round(100*time.Millisecond), 0)
-		wantText(t, exchange(t, caller, "test.zyre-job", "fail", "x-job", "1", "x-settle", "1"), "eoh no\n|"+
-			`s{"exit":3,"ms":0,"error":"the command ended with exit code 3"}|x{"exit":3,"ms":0}|500`)
-	})
-}
-
-func TestACallToAllSkipsTheNodesThatShutDown(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		answer := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-		hosts := []*meshtest.Host{meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")}
-		resume := make(chan error)
-		defer close(resume)
-		for _, h := range hosts {
-			check.Must(h.Mesh.Serve("test", answer))
-			h.Mesh.Node().OnShutdown("stall", func(context.Context) error { return <-resume })
-			check.Must(h.Mesh.Serve("acme/newest", answer))
-		}
-		for i, want := range []error{nil, service.ErrNoInstance} {
-			go hosts[i].Mesh.Node().Shutdown(t.Context())
-			time.Sleep(5 * time.Second)
-			var stderr strings.Builder
-			req := callRequest{Mesh: caller.Mesh, Service: "test", All: true, Stderr: &stderr}
-			check.Must(req.Prepare(t.Context(), console.NewPrinter(io.Discard, false)))
-			check.Equal(t, "error", req.GatherAll(t.Context(), nil, 0, func(a callAnswer) error { return a.Err }), want)
-			check.Equal(t, "warnings", strings.Count(stderr.String(), "it is shutting down"), i+1)
-		}
-	})
-}
-
-func TestOnlyTheJobsOfAnEndpointFailWithTheirMachine(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		w := serve(lan, WorkerConfig{Service: "ci.test", Run: func(_ context.Context, task *Task) error {
-			task.noteEnd()
-			time.Sleep(4 * time.Second) // A background process takes that long to stop.
-			return &execute.FailedError{Code: 1}
-		}})
-		defer w.Close(t.Context())
-		w.noteSIGTERM()
-		wantText(t, exchange(t, caller, "ci.test", "", "x-job", "1"), "502")
-		w.noteSIGTERM()
-		wantText(t, exchange(t, caller, "ci.test", ""), "500")
-	})
-}
-
-func TestAFailureStandsIfTheRunEndsWhileItSettles(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		ctx, interrupt := context.WithCancel(t.Context())
-		defer serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
-			time.AfterFunc(100*time.Millisecond, interrupt)
-			return perform(ctx, task)
-		}}).Close(t.Context())
-		r := start(ctx, caller, Config{}, 1, "fail")
-		r.done.Wait()
-		check.Equal(t, "the verdict", r.results[1].Verdict, Failed)
-		check.Equal(t, "the exit code", r.results[1].Exit, 3)
-	})
 }
 
 func TestAWorkerAdmitsAShareOfJobsFromEachCaller(t *testing.T) {
@@ -207,4 +168,13 @@ func TestAWorkerAdmitsAShareOfJobsFromEachCaller(t *testing.T) {
 		release()
 	}
 	check.Equal(t, "jobs and callers at the end", []int{a.total, len(a.byCaller)}, []int{0, 0})
+}
+
+func TestTheRequestsOfSettlingJobsAreLimited(t *testing.T) {
+	var a admissions
+	release, isReserved := a.reserveSettling(maxSettlingBytes)
+	_, isBeyondLimit := a.reserveSettling(1)
+	release()
+	_, isReservedAgain := a.reserveSettling(1)
+	check.Equal(t, "reservations", []bool{isReserved, isBeyondLimit, isReservedAgain}, []bool{true, false, true})
 }

@@ -74,18 +74,21 @@ func (d *dispatcher) fairShare() int {
 	if d.isDiscovering() {
 		expected = max(expected, assumedWorkers)
 	}
-	unfinished := len(d.running) + len(d.queue) + len(d.input.jobs)
+	unfinished := len(d.running) - len(d.settling) + len(d.queue) + len(d.input.jobs)
 	return (unfinished + expected - 1) / max(expected, 1)
 }
 
 // freeWorker returns the best worker with a free slot for a job, or nil. A retry waits for a worker
-// that has not tried the job yet, if there is one.
+// that has not tried the job yet, if there is one. Any job waits for a dependable worker, rather than go to one that
+// is stopping.
 func (d *dispatcher) freeWorker(job *Job) (best *worker) {
 	isUntried := func(w *worker) bool { return d.isExpected(w) && !job.wasTriedOn(w) }
 	needsUntried := job.mustMove || d.isDiscovering() || slices.ContainsFunc(d.workers, isUntried)
+	isAlternative := func(w *worker) bool { return w.isDependable() && !job.wasTriedOn(w) }
+	avoidsStopping := d.isDiscovering() || slices.ContainsFunc(d.workers, isAlternative)
 	share := d.fairShare()
 	for _, w := range d.workers {
-		isExcluded := needsUntried && job.wasTriedOn(w)
+		isExcluded := needsUntried && job.wasTriedOn(w) || avoidsStopping && w.isStopping
 		if isExcluded || !w.isFree() || w.running >= share {
 			continue
 		}
@@ -99,8 +102,18 @@ func (d *dispatcher) freeWorker(job *Job) (best *worker) {
 	return best
 }
 
-// isBetterThan prefers a worker that other callers are not using, and then the less loaded one.
+// isDependable reports whether the worker will accept a job once one of ours has ended. One that has recently
+// rejected a job may be a standby, which never will.
+func (w *worker) isDependable() bool {
+	return w.phase == ready && !w.isStopping && !w.isPaused && !w.isBroken() && !w.isContended()
+}
+
+// isBetterThan prefers a worker that is not stopping, then one that other callers are not using, and then the less
+// loaded one.
 func (w *worker) isBetterThan(other *worker) bool {
+	if w.isStopping != other.isStopping {
+		return other.isStopping
+	}
 	if w.isContended() != other.isContended() {
 		return other.isContended()
 	}

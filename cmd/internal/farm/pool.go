@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -58,6 +59,7 @@ type worker struct {
 	strikes      int  // jobs whose command did not seem to start
 	hasLaunched  bool // the command has started there at least once
 	isPaused     bool // it gets no jobs until the next poll
+	isStopping   bool // its node has announced its shutdown
 	wasEverBusy  bool // it has rejected a job as busy
 	busyReported bool // the user was told that it is busy
 
@@ -139,6 +141,18 @@ func (d *dispatcher) refreshPool(ctx context.Context) {
 		w := &worker{peer: p, toKey: service.ToKey(key)}
 		d.workers = append(d.workers, w)
 		d.prepare(ctx, w)
+	}
+	d.noteStopping()
+}
+
+// noteStopping marks the workers that have announced their shutdown.
+func (d *dispatcher) noteStopping() {
+	stopping := map[zyre.ID]bool{}
+	for _, p := range d.mesh.Node().PeersByGroup(naming.StoppingGroup) {
+		stopping[p.ID] = true
+	}
+	for _, w := range d.workers {
+		w.isStopping = stopping[w.peer.ID]
 	}
 }
 

@@ -33,9 +33,8 @@ var (
 	errNoWorkspace     = errors.New("it was started without --workspace")
 	errPingTimeout     = errors.New("it timed out when asked which options it supports")
 	errNoEndpoint      = errors.New("it is not accepting files at the moment")
-	errNoOptions       = errors.New("it does not support --return, --junit-from, --setup, --teardown or --env: upgrade zyre on that worker")
+	errUnsupported     = errors.New("it does not support --with or --env: upgrade zyre on that worker")
 	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup, --teardown and --env need")
-	errNoTeardown      = errors.New("it does not support --teardown: upgrade zyre on that worker")
 	errShuttingDown    = errors.New("it is shutting down")
 )
 
@@ -44,26 +43,22 @@ type capabilities struct {
 	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
 	isBridge     bool   // it forwards calls to another site
 	hasWorkspace bool   // it is a Worker that accepts trees
-	hasOptions   bool   // it is a Worker that understands Options
+	isComplete   bool   // it understands Options and, if it accepts trees, their order and teardown
 	allowsSetup  bool   // it accepts Options.Env and the hooks
-	hasTeardown  bool   // it understands Options.Teardown, and has endEndpoint
-	hasOrder     bool   // it keeps the order in which files were modified
 	slots        int    // the concurrent jobs that a Worker advertises
 	runID        string // identifies the uploaded tree on that node; empty without a tree
 }
 
 // check returns an error if a run needs something that the node lacks.
 func (c capabilities) check(cfg *Config) error {
-	hasOptions := cfg.needsPermission() || cfg.needsTree()
+	needsWorker := cfg.Tree != nil || cfg.needsPermission()
 	switch {
 	case cfg.Tree != nil && !c.hasWorkspace:
 		return errNoWorkspace
-	case hasOptions && !c.hasOptions:
-		return errNoOptions
+	case needsWorker && !c.isComplete:
+		return errUnsupported
 	case cfg.needsPermission() && !c.allowsSetup:
 		return errSetupNotAllowed
-	case cfg.Teardown != "" && !c.hasTeardown:
-		return errNoTeardown
 	}
 	return nil
 }
@@ -88,8 +83,6 @@ func (s *preparation) run(ctx context.Context) error {
 	case s.cfg.Tree == nil:
 		s.report(update{caps: &caps})
 		return nil
-	case !caps.hasOptions:
-		s.report(update{notice: s.worker.label() + ` runs an older zyre: its copy is named "tree", and git in a job can reach a repository above its workspace`})
 	}
 	caps.runID = rand.Text()
 	for isFirst := true; ; isFirst = false {
@@ -157,13 +150,13 @@ func parseCapabilities(answer []byte, id zyre.ID) capabilities {
 	if slots <= 0 {
 		return capabilities{}
 	}
+	has := func(key string) bool { return pong.Metadata[key] != "" }
+	hasPartialTrees := has(workspaceKey) && (!has(orderKey) || !has(teardownKey))
 	return capabilities{
 		isFarmWorker: true,
-		hasWorkspace: pong.Metadata[workspaceKey] != "",
-		hasOptions:   pong.Metadata[optionsKey] != "",
-		allowsSetup:  pong.Metadata[setupKey] != "",
-		hasTeardown:  pong.Metadata[teardownKey] != "",
-		hasOrder:     pong.Metadata[orderKey] != "",
+		hasWorkspace: has(workspaceKey),
+		isComplete:   has(optionsKey) && !hasPartialTrees,
+		allowsSetup:  has(setupKey),
 		slots:        slots,
 	}
 }

@@ -38,8 +38,10 @@ const (
 	timeoutHeader = "x-timeout" // the job's time limit in milliseconds
 	optionsHeader = "x-options" // the size of the encoded Options that precede the job's input
 	setupHeader   = "x-setup"   // "1" for the tree of a run that has a setup command
-	settleHeader  = "x-settle"  // "1" if the caller understands settlingMark
 	orderHeader   = "x-order"   // the size of the tree.Snapshot.Order that precedes the manifest
+
+	settleHeader    = "x-settle"     // "1" if the caller wants settlingMark for a job that fails
+	settleAllHeader = "x-settle-all" // "1" if it wants that for a job that passes or is killed
 )
 
 // The first byte of each chunk of a response identifies its type. Returned files use two more.
@@ -47,7 +49,7 @@ const (
 	stdoutMark   = 'o'
 	stderrMark   = 'e'
 	endMark      = 'x' // an exitInfo as JSON
-	settlingMark = 's' // an exitInfo: the command has failed and its slot is free, but the verdict follows later
+	settlingMark = 's' // an exitInfo: the command has ended and its slot is free, but the verdict follows later
 	wantedMark   = 'w' // a tree.Wanted
 	readyMark    = 'r' // no payload: the tree is ready
 	noticeMark   = 'n' // a message about the run, for the user
@@ -58,7 +60,7 @@ const (
 	codeBadRequest = 400
 	codeNoEndpoint = 404 // the worker is shutting down, or another program has replaced it
 	codeNoRun      = 410 // the worker no longer holds the tree; the job did not start
-	codeStopped    = 502 // the worker's shutdown stopped the job; matches service.ErrInDoubt
+	codeStopped    = 502 // a shutdown has signaled the job; matches service.ErrInDoubt
 	codeFailed     = 500 // the job failed; its exitInfo was sent first
 )
 

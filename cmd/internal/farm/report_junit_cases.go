@@ -98,13 +98,7 @@ func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
 	if worker := workerOf(result); worker != "" {
 		c.Properties = &junit.Properties{List: []junit.Property{{Name: "worker", Value: worker}}}
 	}
-	switch problem := problemOf(result, stdout+stderr); result.Verdict {
-	case OK:
-	case Failed:
-		c.Failures = []junit.Problem{problem}
-	default:
-		c.Errors = []junit.Problem{problem}
-	}
+	setProblem(c, result, stdout+stderr)
 	if stdout != "" {
 		c.Stdout = []junit.Text{{Text: stdout}}
 	}
@@ -116,15 +110,23 @@ func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
 		if err != nil {
 			return nil, err
 		}
-		attempt := junit.Case{Seconds: seconds(earlier.Took), Failures: []junit.Problem{problemOf(earlier, stdout+stderr)}}
+		attempt := junit.Case{Seconds: seconds(earlier.Took)}
+		setProblem(&attempt, earlier, stdout+stderr)
 		c.AddAttempt(&attempt, onWorker(earlier))
 	}
 	return c, nil
 }
 
-// problemOf repeats the output of a job, because many viewers show only the text of a failure.
-func problemOf(result *Result, output string) junit.Problem {
-	return junit.Problem{Message: usertext.Line(result.Reason), Type: string(result.Verdict), Text: output}
+// setProblem records why a job did not pass. It repeats the output, because many viewers show only the text of a failure.
+func setProblem(c *junit.Case, result *Result, output string) {
+	problems := []junit.Problem{{Message: usertext.Line(result.Reason), Type: string(result.Verdict), Text: output}}
+	switch result.Verdict {
+	case OK:
+	case Failed:
+		c.Failures = problems
+	default:
+		c.Errors = problems
+	}
 }
 
 // excerpts returns both output streams, with characters that XML forbids escaped.

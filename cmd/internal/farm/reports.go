@@ -12,8 +12,7 @@ import (
 // readReports parses the JUnit files that an attempt has returned. It runs on the dispatcher's goroutine,
 // so that only one job at a time needs the memory for that.
 func (d *dispatcher) readReports(a *attempt) {
-	hasEnded := a.Verdict == OK || a.Verdict == Failed
-	if len(d.cfg.Reports) == 0 || !hasEnded {
+	if len(d.cfg.Reports) == 0 || a.Verdict == Stopped {
 		return
 	}
 	var err error

@@ -1,14 +1,11 @@
 package farm
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -35,16 +32,11 @@ const (
 // not start a program.
 var toolMissingCodes = []int{126, 127, 9009}
 
-// maxStartMillis is the time within which an older worker reports that it cannot start the command.
-const maxStartMillis = 100
-
-func launchOf(end exitInfo, caps capabilities) launch {
-	// Older workers do not distinguish a command that did not start from one that was stopped.
-	endedImmediately := !caps.hasOptions && end.Exit == noExit && end.Millis < maxStartMillis
+func launchOf(end exitInfo) launch {
 	switch {
 	case end.NotStarted:
 		return notLaunched
-	case endedImmediately || slices.Contains(toolMissingCodes, end.Exit):
+	case slices.Contains(toolMissingCodes, end.Exit):
 		return toolMissing
 	}
 	return launched
@@ -88,20 +80,6 @@ func (d *dispatcher) noteLaunch(w *worker) {
 	w.strikes = 0
 	w.hasLaunched = true
 	d.hasLaunched = true
-}
-
-// movesInterrupted reports whether a failed attempt continues as if its worker had crashed. Its call names the
-// instance, so package service reports an interruption, but cannot move it.
-func (d *dispatcher) movesInterrupted(a *attempt) bool {
-	if !d.cfg.Idempotent || a.Verdict != Failed {
-		return false
-	}
-	wasCanceled := errors.Is(a.err, naming.ErrServiceEnded)
-	if !errors.Is(a.err, naming.ErrInterrupted) {
-		return wasCanceled && a.caps.isBridge // A bridge forwards only the code and text of a failure.
-	}
-	// A canceled handler has no error of its own to report, so its job waits for a worker, up to Config.Wait.
-	return wasCanceled || slices.ContainsFunc(d.cfg.Peers(), func(p zyre.Peer) bool { return p.ID != a.Worker.ID })
 }
 
 // isExcused reports whether a failed attempt may be repeated elsewhere without using up a retry. A
@@ -198,17 +176,26 @@ func (d *dispatcher) report(final *attempt) error {
 	defer final.Output.Close()
 	for _, a := range final.failures {
 		defer a.Output.Close()
-		wasWorkersFault := a.launch != launched && !a.hasStdout && a.Worker.ID != final.Worker.ID
-		if a != final && a.Verdict == Failed && !wasWorkersFault {
+		if a != final && a.isWorthReporting(final) {
 			final.Retried = append(final.Retried, &a.Result)
 		}
 	}
-	if final.Verdict == OK && len(final.Retried) > 0 {
-		first := final.Retried[0]
+	failed := slices.IndexFunc(final.Retried, func(r *Result) bool { return r.Verdict == Failed })
+	if final.Verdict == OK && failed >= 0 {
+		first := final.Retried[failed]
 		final.IsFlaky = true
 		final.Reason = fmt.Sprintf("it first failed on %s: %s", console.NameWithID(first.Worker.Name, first.Worker.ID), first.Reason)
 	}
 	return d.observer.Finished(&final.Result)
+}
+
+// isWorthReporting reports whether an unsuccessful attempt says anything about a job whose result is final.
+func (a *attempt) isWorthReporting(final *attempt) bool {
+	if a.Verdict == InDoubt {
+		return a.Output.textBytes > 0 || a.Tests != nil
+	}
+	wasWorkersFault := a.launch != launched && !a.hasStdout && a.Worker.ID != final.Worker.ID
+	return !wasWorkersFault
 }
 
 // wasTriedOn reports whether the job has failed on a worker, or was lost with it.

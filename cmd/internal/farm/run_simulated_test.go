@@ -51,8 +51,9 @@ func TestErrorsThatAbortARun(t *testing.T) {
 		new(run).start(t.Context(), caller, Config{}, input).want(t, "standard input: broken", map[string]int{slept: 1})
 
 		r := &run{finishedErr: broken}
-		r.start(t.Context(), caller, Config{}, strings.NewReader("sleep 1s\nsleep 1h\nsleep 1h\n"))
-		r.want(t, "broken", map[string]int{slept: 1, "stopped: begun it was still running when the run ended": 1})
+		r.start(t.Context(), caller, Config{}, strings.NewReader("sleep 1s\nsleep 1h\nsleep 1h\nsleep 1h\n"))
+		// The third job starts while the first is settling.
+		r.want(t, "broken", map[string]int{slept: 1, "stopped: begun it was still running when the run ended": 2})
 
 		ctx, cancel := context.WithCancel(t.Context())
 		interrupted := Config{Discover: func(ctx context.Context) error {
@@ -81,7 +82,7 @@ func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
 func addMock(lan *zyretest.LAN, handleTree service.Handler) *service.Mesh {
 	m := meshtest.AddHost(lan, "mock").Mesh
 	succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-	check.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
+	check.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1", teardownKey: "1"})))
 	check.Must(m.Serve("test"+jobEndpoint, succeed))
 	check.Must(m.Serve("test"+treeEndpoint, handleTree))
 	return m

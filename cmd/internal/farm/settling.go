@@ -2,17 +2,21 @@ package farm
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
-// A job is settling while its worker waits to see whether the failure was caused by a shutdown. The next job
+// A job is settling while its worker waits to see whether a shutdown has ended its command. The next job
 // starts meanwhile, but results are still reported in the order in which the commands ended.
 
 const (
 	// maxSettling limits the settling jobs of one run. Further ones delay the next job.
 	maxSettling = 1024
-	// settlingTimeout is how long a settling job may hold back later results. Its worker may have lost power.
+	// settlingTimeout is how long a settling job may hold back later results, or the end of an aborted run. Its worker
+	// may have lost power.
 	settlingTimeout = time.Second
 )
 
@@ -28,6 +32,35 @@ func (d *dispatcher) beginSettling(a *attempt) {
 	d.noteLaunch(a.worker)
 	d.settling[a] = time.Now()
 	d.unreported = append(d.unreported, turn{reservedBy: a})
+}
+
+// isFailureSettling reports whether the command of a settling job has failed.
+func (d *dispatcher) isFailureSettling() bool {
+	for a := range d.settling {
+		if a.isFailing {
+			return true
+		}
+	}
+	return false
+}
+
+// withTimeToSettle returns the context for the call of an attempt. It ends with ctx, except that a settling job
+// first gets its verdict. Otherwise, a resumed run would repeat a job that has finished.
+func (a *attempt) withTimeToSettle(ctx context.Context) (context.Context, context.CancelFunc) {
+	if ctx.Err() != nil {
+		return ctx, func() {}
+	}
+	call, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		if clock.IsClosed(a.settling) {
+			_ = clock.Sleep(call, settlingTimeout) // The verdict ends this wait.
+		}
+		cancel()
+	})
+	return call, func() {
+		stop()
+		cancel()
+	}
 }
 
 // conclude makes an attempt the result of its job.

@@ -1,13 +1,13 @@
 package farm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
@@ -31,7 +31,8 @@ type Task struct {
 
 	Adopt func(*execute.Background) // receives the background processes of a setup; otherwise nil
 
-	endedAt time.Time // when its command ended
+	broadcast *broadcast // the first one since the task began
+	endedAt   time.Time  // when its command ended
 }
 
 // noteEnd records that the command has ended, unless that is known. Run may return seconds later, once the command's
@@ -53,6 +54,8 @@ type WorkerConfig struct {
 	Run func(ctx context.Context, t *Task) error
 	// Warn receives errors that cannot be returned to any caller.
 	Warn func(error)
+
+	signals *signalLog // nil if no signals are recorded
 }
 
 // A Worker offers a service both to plain callers and to Run. They share its slots.
@@ -65,7 +68,7 @@ type Worker struct {
 	closing      context.Context    // canceled when Close begins
 	beginClosing context.CancelFunc
 	admissions   admissions
-	terminatedAt atomic.Pointer[time.Time] // when the process received SIGTERM, or nil
+	signals      *signalLog
 
 	mu           sync.Mutex
 	runs         map[runKey]*hostedRun // guarded by mu
@@ -77,6 +80,7 @@ type Worker struct {
 // accepts only plain calls.
 func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	w := &Worker{cfg: cfg, guard: hooks.Guard(m.Node()), slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
+	w.signals = cmp.Or(cfg.signals, &signalLog{})
 	w.unpacking = make(chan struct{}, 1)
 	w.closing, w.beginClosing = context.WithCancel(context.Background())
 	var err error
@@ -149,19 +153,24 @@ func (w *Worker) takeSlot(ctx context.Context) bool {
 }
 
 func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	if !w.takeSlot(ctx) { // The service limits plain calls itself, so only jobs can cause a wait.
+	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
+	t := &Task{Request: r, Stdout: stdout}
+	if !w.beginTask(ctx, t) { // The service limits plain calls itself, so only jobs can cause a wait.
 		return nil, service.ErrBusy
 	}
 	defer func() { <-w.slots }()
-	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
-	t := &Task{Request: r, Stdout: stdout}
 	err := w.cfg.Run(ctx, t)
 	t.noteEnd()
-	if w.wasStoppedByShutdown(err) {
-		return nil, naming.Interrupted(err) // An idempotent call then moves to another worker.
+	if wasKilled(err) { // Waiting after any other result would slow down every call.
+		t.awaitSettled()
 	}
-	if isJob := r.Line(jobHeader) != ""; isJob && w.failedWithMachine(t, err) {
+	if !w.isInDoubt(t, err) {
+		return nil, err
+	}
+	// A caller of 0.9.0 lets a job wait for another worker only after this error, but then discards its output.
+	hasExited := !wasKilled(err) && !errors.Is(err, execute.ErrStopped)
+	if isJob := r.Line(jobHeader) != ""; isJob && hasExited {
 		return nil, errWorkerStopped
 	}
-	return nil, err
+	return nil, naming.Interrupted(cmp.Or(err, errSignaled)) // An idempotent call then moves to another worker.
 }

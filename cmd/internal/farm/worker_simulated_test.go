@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -97,21 +96,6 @@ func TestAFullWorkerRejectsCallsAfterASecond(t *testing.T) {
 		if w.takeSlot(t.Context()) {
 			t.Error("a closed worker granted a slot")
 		}
-	})
-}
-
-func TestOnlyAShutdownPutsASignaledJobInDoubt(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		w := serve(lan, WorkerConfig{Service: "test", Run: func(_ context.Context, task *Task) error {
-			if len(task.Body) == 0 {
-				return execute.ErrStopped
-			}
-			return &execute.FailedError{Code: 143, Signal: string(task.Body)}
-		}})
-		wantText(t, exchange(t, caller, "test.zyre-job", "", jobHeader, "1"), "502")
-		wantText(t, exchange(t, caller, "test.zyre-job", "SIGTERM", jobHeader, "1"), `x{"exit":143,"ms":0}|500`)
-		time.AfterFunc(100*time.Millisecond, func() { w.Close(t.Context()) })
-		wantText(t, exchange(t, caller, "test.zyre-job", "SIGTERM", jobHeader, "1"), "502")
 	})
 }
 

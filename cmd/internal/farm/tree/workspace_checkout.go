@@ -159,7 +159,7 @@ func (c *Checkout) Similar() []*os.Root {
 	var roots []*os.Root
 	for _, other := range others[:min(len(others), maxSimilar)] {
 		dir := filepath.Join(c.workspace.dir, other.name, treeDir)
-		if children, _ := os.ReadDir(dir); len(children) == 1 { // Older releases put the files directly in dir.
+		if children, _ := os.ReadDir(dir); len(children) == 1 { // A workspace that 0.2.0 wrote has the files directly in dir.
 			dir = filepath.Join(dir, children[0].Name())
 		}
 		if root, err := os.OpenRoot(dir); err == nil {

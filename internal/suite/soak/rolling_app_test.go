@@ -55,7 +55,12 @@ type appRequest struct {
 	Takes      time.Duration
 	Callee     string // an endpoint to call afterwards
 	IsLocal    bool   // that call names the handler's own node
+	Callback   string // calls the caller, which calls "save" at the "same" node or at "any"
+	IsForAll   bool
+	Order      int // numbers the calls that name their receiver, from 1
 }
+
+func (req appRequest) encode() []byte { return check.Must(json.Marshal(req)) }
 
 // An appWrite stores or sends a key.
 type appWrite struct {
@@ -72,16 +77,26 @@ func (r *rolling) runApp(ctx context.Context, dir string) error {
 	}
 	node := check.Must(zyre.Start(ctx, cfg))
 	m := check.Must(service.Of(node))
+	run := &appRun{}
+	run.hasMesh.Store(true)
+	r.runs.Store(node.ID(), run)
+	node.OnShutdown("model", func(context.Context) error {
+		run.hasMesh.Store(false)
+		return nil
+	})
+	check.Must(m.Serve("save", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 	var writes []appWrite
 	for _, p := range r.parts {
 		if p.kind == "endpoint" {
-			check.Must(m.Serve(p.name, r.handler(m, writes)))
+			check.Must(m.Serve(p.name, r.handler(m, run, writes)))
 		} else if write := r.open(ctx, m, p, path); write != nil {
 			writes = append(writes, appWrite{p.name, write})
 		}
 	}
+	run.isSteady.Store(true)
 	r.ready <- true
 	<-ctx.Done()
+	run.isSteady.Store(false)
 	stopping, cancel := context.WithTimeout(context.Background(), rollingDeadline)
 	defer cancel()
 	if err := node.Shutdown(stopping); err != nil && !r.hasSlowCalls && !r.isOver.Load() {
@@ -126,12 +141,13 @@ func (r *rolling) hold(l *lease.Lease) {
 	}
 }
 
-func (r *rolling) handler(m *service.Mesh, writes []appWrite) service.Handler {
+func (r *rolling) handler(m *service.Mesh, run *appRun, writes []appWrite) service.Handler {
 	return func(ctx context.Context, call *service.Request) ([]byte, error) {
 		var req appRequest
 		check.NoError(r.t, json.Unmarshal(call.Body, &req))
-		if _, again := r.begun.LoadOrStore(req.ID, true); again && !req.Idempotent {
-			r.t.Errorf("%+v ran twice", req)
+		r.checkBegin(run, req, call.Key != "")
+		if call.Key != "" { // It outlasts a caller that gives up.
+			ctx = context.WithoutCancel(ctx)
 		}
 		if err := call.Send(ctx, []byte("re ")); err != nil {
 			return nil, err
@@ -146,6 +162,11 @@ func (r *rolling) handler(m *service.Mesh, writes []appWrite) service.Handler {
 			}
 			nested := appRequest{ID: req.ID + "n", Idempotent: req.Idempotent, Takes: time.Second / 2}
 			if err := nested.call(ctx, m, req.Callee, false, service.To(to)); err != nil {
+				return nil, err
+			}
+		}
+		if req.Callback != "" {
+			if _, err := m.Call(ctx, "callback", []byte(req.Callback)); err != nil {
 				return nil, err
 			}
 		}
@@ -165,7 +186,7 @@ func (req appRequest) call(ctx context.Context, m *service.Mesh, name string, st
 	if req.Idempotent {
 		opts = append(opts, service.Idempotent())
 	}
-	body := check.Must(json.Marshal(req))
+	body := req.encode()
 	var answer []byte
 	if streams {
 		for piece, failure := range m.Stream(ctx, name, body, opts...) {

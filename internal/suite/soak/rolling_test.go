@@ -39,7 +39,8 @@ type rolling struct {
 	ready        chan bool // a server has started
 	isOver       atomic.Bool
 
-	begun   sync.Map // the IDs of the requests that have reached a handler
+	runs    sync.Map // the latest *appRun of each server, by ID
+	begun   sync.Map // the *appRun that has begun each request last, by its ID
 	written sync.Map // the keys of the writes that were acknowledged
 	arrived sync.Map // the keys in the letters and publications that were received
 	maps    sync.Map // the newest replica of each map, by name
@@ -53,6 +54,9 @@ func TestRollingRestart(t *testing.T) {
 		t.Log(r.parts)
 		caller := lan.Host("caller", r.runCaller)
 		r.addVoters(lan)
+		if seed%2 == 0 {
+			r.addStandby(lan)
+		}
 		link := zyretest.Link{Delay: time.Duration(rng.IntN(20)) * time.Millisecond, Jitter: 5 * time.Millisecond}
 		var servers []*zyretest.Host
 		for i := range 2 + rng.IntN(2) {
@@ -105,6 +109,7 @@ func (r *rolling) runCaller(ctx context.Context, dir string) error {
 	node := check.Must(zyre.Start(ctx, zyre.Config{ID: check.Must(letters.NodeID(path)), Discard: true}))
 	defer node.Shutdown(ctx)
 	r.caller = check.Must(service.Of(node))
+	check.Must(r.caller.Serve("callback", r.callBack))
 	if len(r.partsOf("box")) > 0 {
 		r.box = check.Must(letters.Open(r.caller, path, letters.Options{}))
 		check.NoError(r.t, r.box.Receive("audit", r.receiveLetter))
@@ -163,32 +168,49 @@ func (r *rolling) pauseReaders(rng *rand.Rand) (resume func()) {
 	}
 }
 
-// load makes calls and posts letters until the restarts are over. No call may fail.
+// load makes calls and posts letters until the restarts are over.
 func (r *rolling) load(rng *rand.Rand) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	endpoints := r.partsOf("endpoint")
 	for i := 0; !r.isOver.Load(); i++ {
-		time.Sleep(time.Duration(rng.IntN(150)) * time.Millisecond)
+		time.Sleep(time.Duration(1+rng.IntN(100)) * time.Millisecond)
 		p := endpoints[rng.IntN(len(endpoints))]
-		req := appRequest{ID: fmt.Sprint(i), Idempotent: rng.IntN(2) == 0, Takes: time.Duration(rng.IntN(2000)) * time.Millisecond}
-		if rng.IntN(3) == 0 {
-			req.Callee = p.callees[rng.IntN(len(p.callees))]
-			req.IsLocal = rng.IntN(2) == 0
-		}
-		if r.hasSlowCalls && req.Idempotent {
-			req.Takes *= 4
-		}
+		req := appRequest{ID: fmt.Sprint(i), Takes: time.Duration(rng.IntN(2000)) * time.Millisecond}
+		req.Callback = []string{"", "", "same", "any"}[rng.IntN(4)]
+		own := rand.New(rand.NewPCG(rng.Uint64(), 0))
 		calls.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			defer cancel()
-			if err := req.call(ctx, r.caller, p.name, i%2 == 0); err != nil {
-				r.t.Errorf("%+v: %v", req, err)
+			switch own.IntN(8) {
+			case 0:
+				r.callAll(ctx, p.name, req)
+			case 1:
+				r.callOne(ctx, p.name, req, i+1)
+			case 2, 3:
+				r.callWithKey(ctx, p.name, req, own)
+			default:
+				r.callAny(ctx, p, req, own)
 			}
 		})
 		if r.box != nil && i%10 == 0 {
 			check.Must(r.box.Post(r.t.Context(), letters.Letter{Service: "orders", Body: []byte(req.ID)}))
 			r.written.Store(req.ID, true)
 		}
+	}
+}
+
+// callAny makes a call that may go to any instance, and must succeed.
+func (r *rolling) callAny(ctx context.Context, p appPart, req appRequest, rng *rand.Rand) {
+	req.Idempotent = rng.IntN(2) == 0
+	if rng.IntN(3) == 0 {
+		req.Callee = p.callees[rng.IntN(len(p.callees))]
+		req.IsLocal = rng.IntN(2) == 0
+	}
+	if r.hasSlowCalls && req.Idempotent {
+		req.Takes *= 4
+	}
+	if err := req.call(ctx, r.caller, p.name, rng.IntN(2) == 0); err != nil {
+		r.t.Errorf("%+v: %v", req, err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -86,6 +87,9 @@ func (e *Engine) Finish(now mono.Time, r *Run, err error) {
 	r.finished = true
 	r.progressAt = now
 	r.err = verdict(err, r.produced)
+	if r.Key != "" && errors.Is(err, engine.ErrNoInstance) { // Its instance has closed, and does not know the key.
+		e.keyInstances.add(now, r.Name, r.Key, zre.ID{})
+	}
 	r.endpoint.Time += now.Sub(r.began)
 	e.pump(now, r)
 }

@@ -11,15 +11,16 @@ import (
 
 // mesh tracks which peers offer the bridged services.
 type mesh struct {
-	offers  map[string][]zre.ID // by service; sorted
-	bridges map[zre.ID][]string // with their groups of bridges
-	closed  bool                // see MeshClosed
+	offers      map[string][]zre.ID // by service; sorted
+	bridges     map[zre.ID][]string // with their groups of bridges
+	answersKeys map[zre.ID]bool     // the members of naming.KeysGroup
+	closed      bool                // see MeshClosed
 
 	mayServe func(peer zre.ID, service string) bool // see Config
 }
 
 func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
-	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, mayServe: mayServe}
+	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, answersKeys: map[zre.ID]bool{}, mayServe: mayServe}
 	for _, name := range names {
 		m.offers[name] = nil
 	}
@@ -32,6 +33,9 @@ func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
 	// BUSY is optional, so a third-party bridge may be only in the group of its site.
 	if group == BusyGroup || strings.HasPrefix(group, naming.BridgeGroup) {
 		e.mesh.noteBridge(peer, group, joined)
+	}
+	if group == naming.KeysGroup {
+		e.mesh.answersKeys[peer] = joined
 	}
 	name, isService := engine.ServiceOf(group)
 	peers, crosses := e.mesh.offers[name]
@@ -60,6 +64,7 @@ func (m *mesh) noteBridge(peer zre.ID, group string, joined bool) {
 // Exited records that a peer has exited. Unlike Gone, it must not wait behind shouts.
 func (e *Engine) Exited(peer zre.ID) {
 	delete(e.mesh.bridges, peer)
+	delete(e.mesh.answersKeys, peer)
 	for name := range e.mesh.offers { // in any order
 		e.Offers(peer, engine.Group(name), false)
 	}

@@ -143,11 +143,11 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 	return nil
 }
 
-// instanceOfKey returns the instance that previously received a run's idempotency key, if it is still
-// available.
+// instanceOfKey returns the instance that previously received a run's idempotency key, if it still
+// offers the service or answers its keys.
 func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
 	id, _ := e.keyInstances.find(r.Name, r.Key)
-	if !slices.Contains(instances, id) {
+	if !slices.Contains(instances, id) && !e.mesh.answersKeys[id] {
 		id = rendezvousChoice(r.Key, instances, func(id zre.ID) []byte { return id[:] })
 	}
 	e.keyInstances.add(r.began, r.Name, r.Key, id)

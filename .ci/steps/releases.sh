@@ -50,7 +50,7 @@ build_release() {
 	local build=(go build -C "$tree" -ldflags=-w)
 	extract_release "$released" || return
 	"${build[@]}" -o "$program" ./cmd/zyre || die "cannot build the release"
-	"${build[@]}" -o "$program-peer" "$PWD/cmd/internal/suite/releases/testdata/peer/main.go" || die "cannot build the release's peer"
+	"${build[@]}" -o "$program-peer" "$PWD"/cmd/internal/suite/releases/testdata/peer/*.go || die "cannot build the release's peer"
 	cp "$tree/docs/guide/devices.md" "$program-devices.md" || die "cannot copy the release's guide"
 }
 

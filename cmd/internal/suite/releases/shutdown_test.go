@@ -4,10 +4,12 @@ package releases
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,5 +31,28 @@ func TestReleasesCallANodeThatShutsDown(t *testing.T) {
 		check.Must(stops.Serve("newest", answer))
 		zyretest.Wait(m.T, func() bool { return len(stops.Instances("users")) == 2 }, "want two instances")
 		check.NoError(m.T, node.Shutdown(m.Context()))
+	})
+}
+
+func TestRollingRestartBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		start := func(program string, args ...string) *hosttest.Process {
+			p := hosttest.StartWithInput(m.T, m.command(program+peerSuffix, args...))
+			p.AwaitReady()
+			return p
+		}
+		caller := start(a, "-name=caller", "-role=caller")
+		peers := caller.Endpoint
+		var servers []*hosttest.Process
+		for i := range 3 {
+			server := start(b, fmt.Sprint("-name=server", i), "-role=server", "-peer="+peers)
+			peers += "," + server.Endpoint
+			caller.Expect(fields{"type": "ANSWERED", "peer": server.ID})
+			servers = append(servers, server)
+		}
+		m.endInput(servers[0])
+		m.endInput(servers[1])
+		m.endInput(caller)
+		m.endInput(servers[2])
 	})
 }

@@ -1,5 +1,5 @@
 // Command peer is a node that echoes topic messages and streams. For each name on its standard input,
-// it checks the echoes of that peer, and prints how the two are connected.
+// it checks the echoes of that peer, and prints how the two are connected. With -role, it serves or makes calls instead.
 //
 // It is built with the packages of the last release too, so it may use only their API.
 package main
@@ -27,7 +27,7 @@ import (
 
 var (
 	name        = flag.String("name", "", "the name of the node")
-	staticPeer  = flag.String("peer", "", "an `endpoint` to connect to")
+	staticPeer  = flag.String("peer", "", "the `endpoints` to connect to, separated by commas")
 	secret      = flag.String("secret", "", "encrypt with this `passphrase`")
 	isRelay     = flag.Bool("relay", false, "forward for other nodes")
 	noReverse   = flag.Bool("no-reverse", false, "open no reverse connections")
@@ -39,8 +39,10 @@ func main() {
 	ctx := context.Background()
 	cfg := config()
 	node := must(zyre.Start(ctx, cfg))
-	go echoTopics(ctx, node, must(node.Subscribe("ask/"+*name+"/+")))
-	go echoStreams(node, must(node.Listen("tcp", ":7")))
+	if *role == "" {
+		go echoTopics(ctx, node, must(node.Subscribe("ask/"+*name+"/+")))
+		go echoStreams(node, must(node.Listen("tcp", ":7")))
+	}
 	answers := must(node.Subscribe("answer/" + *name + "/#"))
 
 	endpoint, _, _ := strings.Cut(node.Endpoints()[0], "|")
@@ -49,6 +51,12 @@ func main() {
 	}
 	out := json.NewEncoder(os.Stdout)
 	check(out.Encode(map[string]string{"type": "READY", "peer": node.ID().String(), "endpoint": endpoint}))
+	switch *role {
+	case "server":
+		serve(node)
+	case "caller":
+		call(node, out)
+	}
 	for names := bufio.NewScanner(os.Stdin); names.Scan(); {
 		peer := must(node.WaitPeer(ctx, names.Text()))
 		probeTopics(ctx, node, answers, peer)
@@ -69,7 +77,7 @@ func config() zyre.Config {
 		Logger:     slog.Default(),
 	}
 	if *staticPeer != "" {
-		cfg.Peers = []string{*staticPeer}
+		cfg.Peers = strings.Split(*staticPeer, ",")
 	}
 	if *secret != "" {
 		cfg.Security = &zyre.Security{Cert: must(curve.Generate()), Secret: *secret}

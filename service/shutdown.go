@@ -33,7 +33,8 @@ func (s *Service) isOffered() bool { return slices.Contains(s.group.own, s) }
 // directly or through other nodes. Each is sealed when the others no longer need it, and then serves only nested
 // calls and known keys. They close before the next layer does, because their handlers may use it.
 type shutdown struct {
-	isStopping        bool       // Shutdown has reached an endpoint of the application
+	isStopping        bool // Shutdown has reached an endpoint of the application
+	stoppingAt        mono.Time
 	reached           []*Service // the adjacent endpoints that it is waiting for, newest first
 	reachedAt         mono.Time
 	sealed            []*Service
@@ -52,7 +53,10 @@ func (s *Service) shutDown(ctx context.Context) error {
 		return err
 	}
 	isFirst := !m.isStopping
-	m.isStopping = true
+	if isFirst {
+		m.isStopping = true
+		m.stoppingAt = m.clock.Now()
+	}
 	older := m.reach(s)
 	m.mu.Unlock()
 	if isFirst {
@@ -147,10 +151,12 @@ func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Ti
 // sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.
 func (s *Service) sealTime(now, deadline mono.Time) mono.Time {
 	m := s.mesh
-	needs := s.handlerStats.longest + s.handlerStats.longest/4 // for a new call
+	// A new call may take longer than the recent ones, and the older layers need time to close after it.
+	longest := s.handlerStats.longest
+	needs := longest + longest/4
 	lastChance := deadline
 	if deadline != mono.Never {
-		lastChance = deadline.Add(-needs)
+		lastChance = deadline.Add(-max(needs, min(2*longest, deadline.Sub(m.stoppingAt)/2)))
 	}
 	i := slices.Index(m.reached, s)
 	if i < 0 {

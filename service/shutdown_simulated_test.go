@@ -143,10 +143,12 @@ func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
 	for _, c := range []struct {
 		takes, deadline, cancel, closes time.Duration
 	}{
-		{takes: 2 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 7500 * ms},
+		{takes: 2 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 6 * time.Second},
+		{takes: 3 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 5 * time.Second},
+		{takes: 6 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 2500 * ms},
 		{takes: 4 * time.Second, deadline: 4 * time.Second, cancel: never, closes: 0},
 		{takes: 800 * ms, deadline: never, cancel: 0, closes: time.Second}, // The grace period is 2 s.
-		{takes: 800 * ms, deadline: never, cancel: 3 * time.Second, closes: 4 * time.Second},
+		{takes: 800 * ms, deadline: never, cancel: 3 * time.Second, closes: 3400 * ms},
 		{takes: 25 * time.Second, deadline: never, cancel: never, closes: 0}, // Handlers get 30 s.
 	} {
 		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {

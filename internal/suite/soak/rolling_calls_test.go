@@ -118,3 +118,16 @@ func (r *rolling) checkBegin(run *appRun, req appRequest, hasKey bool) {
 	}
 	run.lastOrder = max(run.lastOrder, req.Order)
 }
+
+// showLongestCalls makes a call of the maximum duration to each endpoint of each server. A shutdown can
+// judge whether a new call would finish in time only by the earlier ones.
+func (r *rolling) showLongestCalls() {
+	var calls sync.WaitGroup
+	for id := range r.runs.Range {
+		for _, p := range r.partsOf("endpoint") {
+			req := appRequest{ID: "longest", IsForAll: true, Takes: longestCall}
+			calls.Go(func() { check.NoError(r.t, req.call(r.t.Context(), r.caller, p.name, false, service.To(id.(zyre.ID)))) })
+		}
+	}
+	calls.Wait()
+}

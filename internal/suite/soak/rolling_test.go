@@ -28,6 +28,9 @@ import (
 // rollingDeadline is the time that each server allows for Shutdown.
 const rollingDeadline = 4 * time.Second
 
+// longestCall limits the time of a handler, without its nested calls, unless it is one of the slow calls.
+const longestCall = 2 * time.Second
+
 // rolling is a rolling restart of the servers of a random application.
 type rolling struct {
 	t            *testing.T
@@ -68,6 +71,7 @@ func TestRollingRestart(t *testing.T) {
 			servers = append(servers, server)
 			<-r.ready
 		}
+		r.showLongestCalls()
 		var load sync.WaitGroup
 		load.Go(func() { r.load(rand.New(rand.NewPCG(seed, 1))) })
 		for _, server := range servers {
@@ -176,7 +180,7 @@ func (r *rolling) load(rng *rand.Rand) {
 	for i := 0; !r.isOver.Load(); i++ {
 		time.Sleep(time.Duration(1+rng.IntN(100)) * time.Millisecond)
 		p := endpoints[rng.IntN(len(endpoints))]
-		req := appRequest{ID: fmt.Sprint(i), Takes: time.Duration(rng.IntN(2000)) * time.Millisecond}
+		req := appRequest{ID: fmt.Sprint(i), Takes: time.Duration(rng.Int64N(int64(longestCall)))}
 		req.Callback = []string{"", "", "same", "any"}[rng.IntN(4)]
 		own := rand.New(rand.NewPCG(rng.Uint64(), 0))
 		calls.Go(func() {

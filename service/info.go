@@ -127,13 +127,13 @@ type handlerStats struct {
 	requests, errors int
 	last             string
 	processing       time.Duration
-	longest          time.Duration // the longest recent call: it decays with each shorter one
+	longest          time.Duration // the longest recent call: it halves in about 700 shorter ones
 }
 
 func (f *handlerStats) add(took time.Duration, failed bool, text string) {
 	f.requests++
 	f.processing += took
-	f.longest = max(took, f.longest-f.longest/64)
+	f.longest = max(took, f.longest-f.longest/1024)
 	if failed {
 		f.errors++
 		f.last = text

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -28,5 +29,16 @@ func TestDetailsAreRemovedWithTheirInstances(t *testing.T) {
 			defer m.mu.Unlock()
 			return len(m.details) == 1-ended
 		}, "the details of instance %d are kept", ended)
+	}
+}
+
+func TestOneSlowCallIsForgotten(t *testing.T) {
+	var stats handlerStats
+	stats.add(time.Minute, false, "")
+	for range 700 {
+		stats.add(time.Millisecond, false, "")
+	}
+	if got := stats.longest.Round(time.Second); got != 30*time.Second {
+		t.Errorf("the longest call counts as %v, want 30s", got)
 	}
 }

@@ -153,7 +153,7 @@ func TestLinksNoTerminalOrWebCode(t *testing.T) {
 		t.Fatalf("%v\n%s", err, listing)
 	}
 	for pkg := range strings.FieldsSeq(string(listing)) {
-		for _, unwanted := range []string{"go-zyre/cmd/", "charm", "x/term", "spf13", "dbus", "net/http", "html/template", "websocket", "qrcode"} {
+		for _, unwanted := range []string{"go-zyre/cmd/", "charm.land", "charmbracelet", "x/term", "spf13", "dbus", "net/http", "html/template", "websocket", "qrcode"} {
 			if strings.Contains(pkg, unwanted) {
 				t.Errorf("package chat depends on %s", pkg)
 			}

@@ -74,7 +74,7 @@ func ParseCert(text []byte) (*Cert, error) {
 	if len(text) > maxCert {
 		return nil, fmt.Errorf("%w: expected a text file of up to %d bytes", ErrCert, maxCert)
 	}
-	decoded, err := textfile.Decode(text)
+	decoded, err := textfile.DecodeStored(text)
 	if err != nil {
 		return nil, errtext.New("curve: "+err.Error(), ErrCert, err)
 	}

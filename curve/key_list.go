@@ -23,7 +23,7 @@ type Listed struct {
 // that begin with # are skipped. It tolerates the encodings and line endings that editors produce. The
 // error matches [ErrKey] or [ErrCert].
 func ParseKeys(text []byte) ([]Listed, error) {
-	decoded, err := textfile.Decode(text)
+	decoded, err := textfile.DecodeStored(text)
 	if err != nil {
 		return nil, errtext.New("curve: "+err.Error(), ErrKey, err)
 	}

@@ -82,7 +82,7 @@ func (f *voterFile) read() (engine.Kept, error) {
 	if err != nil {
 		return engine.Kept{}, err
 	}
-	text, decodeErr := textfile.Decode(data) // users copy the file between voters; text is "" after an error
+	text, decodeErr := textfile.DecodeStored(data) // users copy the file between voters; text is "" after an error
 	state, err := engine.ParseState(text + " 0")
 	switch {
 	case len(data) == 0:

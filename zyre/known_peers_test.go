@@ -185,8 +185,8 @@ func TestInvalidKnownFilesAreRejected(t *testing.T) {
 		{good + good, "line 2: A0A0A0A0A0A0A0A0A0A0A0A0A0A0A0A0 is listed twice"},
 		{good[:40], "line 1"},
 		{id + "\n", "line 1"},
-		{"\x00\x01\x02", "odd number of bytes"},
-		{good + id + " " + key + " Jos\xe9\n", "line 2 contains the byte 0xe9"},
+		{"\x00\x01\x02", "line 1 contains an invalid character"},
+		{good + id + " " + key + " Jos\xe9\n", "line 2 contains an invalid character"},
 		{strings.Repeat("#", 4<<20+1), "larger than 4194304 bytes"},
 	} {
 		file := filepath.Join(t.TempDir(), "known")

@@ -43,7 +43,7 @@ func LoadID(file string) (ID, error) {
 
 // readID reads an ID file. The error matches fs.ErrNotExist if there is none.
 func readID(file string) (ID, error) {
-	text, err := textfile.Read(file, maxIDFile, textfile.Anyone)
+	text, err := textfile.ReadStored(file, maxIDFile, textfile.Anyone)
 	switch {
 	case errors.Is(err, textfile.ErrEncoding) || errors.Is(err, textfile.ErrSize):
 		return ID{}, fmt.Errorf("zyre: not an ID file: %w; to generate a new ID instead, remove the file", err)

@@ -6,16 +6,11 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
-	"golang.org/x/text/encoding/unicode/utf32"
 )
 
 // lookupCharset implements junit.Charsets. It is here so that zyre-device does not link the tables.
 func lookupCharset(name string) encoding.Encoding {
 	switch name {
-	case "utf-32le":
-		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	case "utf-32be":
-		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
 	case "cp932": // Neither index has the names that Python and Java use for these Windows code pages.
 		name = "shift_jis"
 	case "cp949", "ms949":

@@ -10,7 +10,6 @@ import (
 	"golang.org/x/text/encoding/japanese"
 	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/unicode/utf32"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 )
@@ -29,8 +28,6 @@ func TestJUnitFilesAreReadInTheirDeclaredEncoding(t *testing.T) {
 		"ISO-8859-15": {charmap.ISO8859_15, "5 €"},
 		"MacRoman":    {charmap.Macintosh, "café"},
 		"IBM850":      {charmap.CodePage850, "café"},
-		"UTF-32":      {utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), "café"},
-		"UTF-32BE":    {utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), "café"},
 	} {
 		raw, err := c.NewEncoder().Bytes([]byte(`<?xml version="1.0" encoding="` + declared + `"?><testsuite><testcase name="` + c.name + `"/></testsuite>`))
 		if err != nil {

@@ -71,16 +71,14 @@ func (f directory) target(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := textfile.Decode(b)
-	if err != nil {
-		text = string(b) // a path may have any bytes
-	}
-	line, _, _ := strings.Cut(text, "\n")
-	line = strings.TrimSuffix(line, "\r")
+	line, _, _ := strings.Cut(string(textfile.ToUTF8(b)), "\n") // a path may have any bytes
+	line, _, _ = strings.Cut(line, "\r")
 	switch {
 	case len(line) > maxTarget:
 		return "", fmt.Errorf("has a first line longer than %d bytes", maxTarget)
-	case line == "" || strings.IndexByte(line, 0) >= 0:
+	case strings.IndexByte(line, 0) >= 0:
+		return "", errors.New("has a zero byte in its first line: save it as UTF-8")
+	case line == "":
 		return "", errors.New("has no path in its first line")
 	}
 	return filepath.Clean(line), nil

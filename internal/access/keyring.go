@@ -81,7 +81,7 @@ func (r *KeyringFile) intactKeys() (map[curve.Key]bool, error) {
 		if add(data) {
 			continue
 		}
-		if text, err := textfile.Decode(data); err == nil {
+		if text, err := textfile.DecodeStored(data); err == nil {
 			data = []byte(text)
 		}
 		for line := range bytes.Lines(data) {

@@ -48,7 +48,7 @@ func writeKnown(path, text string) error { return disk.SaveBytes(path, 0o600, []
 
 // readKnown reads a file of known peers.
 func readKnown(path string) (text string, peers map[zre.ID]knownPeer, err error) {
-	text, err = textfile.Read(path, maxKnownFile, textfile.OwnerWrites)
+	text, err = textfile.ReadStored(path, maxKnownFile, textfile.OwnerWrites)
 	if errors.Is(err, textfile.ErrZeros) {
 		return "", nil, fmt.Errorf("%w, or remove it to trust the next key of each peer", err)
 	}

@@ -150,7 +150,7 @@ func (d Dir) loadCert() (*curve.Cert, error) {
 
 // readKey reads a file that contains 32 hex-encoded bytes.
 func (d Dir) readKey(file string, access textfile.Access) ([]byte, error) {
-	text, err := textfile.Read(d.path(file), maxKeyFile, access)
+	text, err := textfile.ReadStored(d.path(file), maxKeyFile, access)
 	if err != nil {
 		return nil, err
 	}

@@ -124,7 +124,7 @@ func (c *Content) seal(body, signature []byte) (*Roster, error) {
 // Parse parses a roster and verifies its signature. It tolerates the encodings, line endings and extra
 // white space that editors introduce. The caller must check that the owner is the expected one.
 func Parse(data []byte) (*Roster, error) {
-	text, err := textfile.Decode(data)
+	text, err := textfile.DecodeStored(data)
 	if err != nil {
 		return nil, err
 	}

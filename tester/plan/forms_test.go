@@ -40,7 +40,7 @@ func TestPlansAcceptCommonEncodings(t *testing.T) {
 			t.Errorf("%s: %+v, %v", form, p, err)
 		}
 	}
-	if _, err := Parse([]byte("name: k\xfcche\n")); err == nil || !strings.Contains(err.Error(), "line 1 contains the byte 0xfc") {
+	if _, err := Parse([]byte("name: k\xfcche\n")); err == nil || !strings.Contains(err.Error(), "line 1 contains an invalid character") {
 		t.Errorf("Latin-1: %v", err)
 	}
 }

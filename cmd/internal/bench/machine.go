@@ -50,7 +50,7 @@ const maxBaseline = 1 << 20
 
 // readBaseline reads the results of an earlier "bench all --json" on this machine.
 func (a *Suite) readBaseline(path string) error {
-	text, err := textfile.Read(path, maxBaseline, textfile.Anyone) // PowerShell writes UTF-16
+	text, err := textfile.Read(path, maxBaseline) // PowerShell writes UTF-16
 	if err != nil {
 		return fmt.Errorf("--compare: %w", err)
 	}

@@ -64,7 +64,7 @@ func (t *configText) add(path string, depth int) error {
 	}
 	text, err := textfile.Decode(data)
 	if err != nil {
-		text = string(data) // The server reads raw bytes, so legacy encodings work.
+		return fmt.Errorf("%s: %w", path, err)
 	}
 	unix := []byte("\n")
 	same := bytes.Equal(bytes.ReplaceAll(data, []byte("\r\n"), unix), bytes.ReplaceAll([]byte(text), []byte("\r\n"), unix))

@@ -50,6 +50,15 @@ func TestConfigFileEncodings(t *testing.T) {
 	}
 }
 
+func TestAConfigThatIsNotTextIsRefused(t *testing.T) {
+	for _, users := range []string{"# M\xfcller\n", "#\x00\n\x00"} {
+		_, err := readConfig(writeFiles(t, "include users.conf\n", users))
+		if err == nil || !strings.Contains(err.Error(), "users.conf") || !strings.Contains(err.Error(), "save the file as UTF-8") {
+			t.Errorf("%q: %v", users, err)
+		}
+	}
+}
+
 func TestConfigErrorsShowLocationButNoPassword(t *testing.T) {
 	t.Setenv("ODD", "{secret")
 	for _, fault := range []string{

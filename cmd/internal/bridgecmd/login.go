@@ -211,7 +211,7 @@ func (f *loginFile) read() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%v: %w", f, err)
 	}
-	if text, err := textfile.Decode(data); err == nil { // On error, keep the raw bytes: the invalid ones may be in a comment.
+	if text, err := textfile.DecodeStored(data); err == nil { // On error, keep the raw bytes: the invalid ones may be in a comment.
 		data = []byte(padding.ReplaceAllString(text, "") + "\n")
 	}
 	if !isRegular(f.path) {

@@ -15,9 +15,9 @@ const maxKeptBuffer = 2 << 20
 
 const byteOrderMark = "\ufeff"
 
-// EachLine calls see for each non-blank line until see returns false. It accepts any line endings, a
-// byte-order mark and UTF-16. A line longer than limit bytes is truncated, with isWhole set to
-// false. see must not retain the slice.
+// EachLine calls see for each non-blank line until see returns false. It accepts any line endings. Input that
+// begins with a byte-order mark is converted to UTF-8, and any other is passed on as bytes. A line longer than limit
+// bytes is truncated, with isWhole set to false. see must not retain the slice.
 func EachLine(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
 	text := bufio.NewReader(decoded(bufio.NewReader(r)))
 	var line []byte
@@ -68,11 +68,13 @@ func appendText(line, text []byte, keep int) []byte {
 	return line[:min(len(line), keep)]
 }
 
-// decoded decodes r according to its byte-order mark. The decoder blocks until it has three bytes,
-// so it is used only if the first byte could start a mark.
+// decoded decodes r according to its byte-order mark. The decoder waits for three bytes, so it is not used if the
+// first line ends before that.
 func decoded(r *bufio.Reader) io.Reader {
-	if first, _ := r.Peek(1); len(first) == 0 || first[0] < 0xef {
-		return r
+	for n := 1; n < len(byteOrderMark); n++ {
+		if start, err := r.Peek(n); err != nil || bytes.ContainsAny(start, "\r\n") {
+			return r
+		}
 	}
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }

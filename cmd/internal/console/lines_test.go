@@ -50,6 +50,22 @@ func TestLinesDoNotDependOnReadBoundaries(t *testing.T) {
 	}
 }
 
+func TestALineIsPassedOnBeforeMoreIsRead(t *testing.T) {
+	for text, want := range map[string]string{
+		"a\n": "a", "a\r": "a", "\xff\n": "\xff", "\xef\n": "\xef", "ab\n": "ab", "\ufeffa\n": "a", "\xff\xfea\x00\n\x00": "a",
+	} {
+		rest := strings.NewReader("next\n")
+		got := ""
+		err := EachLine(io.MultiReader(iotest.OneByteReader(strings.NewReader(text)), rest), 9, func(line []byte, _ bool) bool {
+			got = string(line)
+			return false
+		})
+		if err != nil || got != want || rest.Len() < int(rest.Size()) {
+			t.Errorf("%q: got %q and %v, with %d bytes unread", text, got, err, rest.Len())
+		}
+	}
+}
+
 func TestLinesAtTheirLimit(t *testing.T) {
 	var got []string
 	err := EachLine(strings.NewReader("abc\nabcd\nabcdef\nstop\nunread\n"), 3, func(line []byte, isWhole bool) bool {

@@ -16,10 +16,8 @@ func TestJobListEncodings(t *testing.T) {
 		"\ufeffa\ufeffb\nc\n":              "?c",
 		"caf\xe9\nb\n":                     "?b",
 		"b\n" + little:                     "b!",
-		little + "two\n":                   "a!",
-		little + "four\n":                  "a!",
-		big + "two\n":                      "a!",
-		little + big:                       "a!",
+		little + big:                       "a?",
+		"\ufffd\n":                         "\ufffd",
 		"a\x00\n\x00":                      "!",
 		"\xff\xfe\x00\x00a\x00\x00\x00":    "!",
 	} {

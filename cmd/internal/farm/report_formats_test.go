@@ -149,11 +149,13 @@ func TestUnusableFilesFailBeforeTheRun(t *testing.T) {
 		utf16 = append(utf16, b, 0)
 	}
 	check.NoError(t, os.WriteFile(filepath.Join(dir, "utf16"), utf16, 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "unmarked"), utf16[2:], 0o644))
 	for want, cfg := range map[string]reportConfig{
-		"--joblog: ":         {Log: filepath.Join(dir, "missing", "log")},
-		"--junit: ":          {JUnit: filepath.Join(dir, "missing", "xml")},
-		"not a regular file": {Log: dir, Resume: true},
-		"UTF-16":             {Log: filepath.Join(dir, "utf16"), Resume: true},
+		"not text in UTF-8":         {Log: filepath.Join(dir, "unmarked"), Resume: true},
+		"--joblog: ":                {Log: filepath.Join(dir, "missing", "log")},
+		"--junit: ":                 {JUnit: filepath.Join(dir, "missing", "xml")},
+		"not a regular file":        {Log: dir, Resume: true},
+		"save the job log as UTF-8": {Log: filepath.Join(dir, "utf16"), Resume: true},
 	} {
 		if _, err := openReport(cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -171,6 +172,12 @@ func (l *jobLog) close() error {
 // read checks that the file is empty or a job log, so that no other file is overwritten, and loads
 // its entries.
 func (l *jobLog) read(resume bool) error {
+	// New lines are appended in UTF-8, so the header must not need any conversion.
+	start, _ := io.ReadAll(io.NewSectionReader(l.file, 0, int64(len(logHeader)))) // EachLine reports an unreadable file.
+	isUTF8 := utf8.Valid(start) && !slices.Contains(start, 0)
+	if resume && !isUTF8 {
+		return errors.New("the file is not text in UTF-8: save the job log as UTF-8, or choose another file")
+	}
 	isFirst := true
 	isOtherFile := false
 	err := console.EachLine(l.file, maxLogLine, func(line []byte, _ bool) bool {
@@ -197,16 +204,7 @@ func (l *jobLog) read(resume bool) error {
 	order.Sort(l.earlier, func(a, b logEntry) int {
 		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
 	})
-	return cmp.Or(err, l.checkEncoding(resume))
-}
-
-// checkEncoding refuses to append UTF-8 to a file that starts with a UTF-16 byte order mark.
-func (l *jobLog) checkEncoding(resume bool) error {
-	var first [1]byte
-	if _, err := l.file.ReadAt(first[:], 0); err == nil && resume && first[0] >= 0xfe {
-		return errors.New("the job log was saved as UTF-16: save it as UTF-8")
-	}
-	return nil
+	return err
 }
 
 // begin writes the header of a new log, or prepares an existing one for appending.

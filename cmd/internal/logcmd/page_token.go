@@ -35,7 +35,7 @@ type pageToken struct {
 }
 
 func readToken(file string, access textfile.Access) (pageToken, error) {
-	text, err := textfile.Read(file, console.MaxLine, access)
+	text, err := textfile.ReadStored(file, console.MaxLine, access)
 	if err != nil {
 		return pageToken{}, err
 	}

@@ -103,7 +103,7 @@ func (b *Broker) read(flag, path string, access textfile.Access) (string, error)
 		// The path is left out, because it may be the secret itself.
 		return "", fmt.Errorf("cannot read the file given to %s: %w", flag, errors.Unwrap(err))
 	}
-	text, err := textfile.Read(path, maxFileSize, access)
+	text, err := textfile.ReadStored(path, maxFileSize, access)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}

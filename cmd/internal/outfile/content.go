@@ -110,7 +110,7 @@ func kindOfContent(path string) (Kind, error) {
 			return m.kind, nil
 		}
 	}
-	text, err := textfile.Decode(head)
+	text, err := textfile.DecodeStored(head)
 	if err != nil {
 		text = string(head) // It may be cut within a character, or end with zeros after a power cut.
 	}

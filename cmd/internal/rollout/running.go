@@ -84,10 +84,7 @@ func readVersion(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := textfile.Decode(head)
-	if err != nil {
-		text = strings.TrimPrefix(string(head), "\ufeff")
-	}
+	text := string(textfile.ToUTF8(head))
 	if end := strings.IndexAny(text, "\n\r\x00"); end >= 0 {
 		text = text[:end]
 	}

@@ -18,6 +18,8 @@ func TestReadVersion(t *testing.T) {
 		" 1.2 β\t\nbuilt today\n":                "1.2 β",
 		"\ufeff1.2\r\n":                          "1.2",
 		"\xff\xfe1\x00.\x002\x00\r\x00\n\x00":    "1.2",
+		"\xfe\xff\x001\x00\n\xd8":                "1",
+		"1\x002\x00":                             "1",
 		"1.2\x00":                                "1.2",
 		"\ufeff1.2\r\nM\xfcller":                 "1.2",
 		"1.2\x1b[2J\u202e\xff":                   "1.2?[2J??",

@@ -60,7 +60,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 
 // lines returns the lines of the file. A certificate is converted to a single keyring line.
 func (r keyringFile) lines() ([]string, error) {
-	text, err := textfile.Read(string(r), maxKeyring, textfile.Anyone)
+	text, err := textfile.ReadStored(string(r), maxKeyring, textfile.Anyone)
 	if disk.MayCreate(string(r), err) {
 		return nil, nil
 	}

@@ -31,7 +31,7 @@ func TestOnlyASystemdCredentialMayLookGroupReadable(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, path := range []string{file, link} {
-			if _, err := Read(path, 1, OwnerReads); !errors.Is(err, c.want) {
+			if _, err := ReadStored(path, 1, OwnerReads); !errors.Is(err, c.want) {
 				t.Errorf("%s, %+v: got %v", path, c, err)
 			}
 		}

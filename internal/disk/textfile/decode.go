@@ -2,17 +2,18 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// ErrEncoding is returned for bytes that are not text in UTF-8 or UTF-16.
+// ErrEncoding is returned for bytes that are not text in UTF-8, or in UTF-16 with a byte-order mark.
 var ErrEncoding = errors.New("not a text file in UTF-8")
 
 // ErrZeros is returned for a file that a power cut has filled with zeros. It matches ErrEncoding.
@@ -22,17 +23,33 @@ var ErrZeros = errtext.New("the file is damaged (it contains zeros, as after a p
 // leaves one in the middle.
 const mark = "\ufeff"
 
-// Decode converts the content of a file to UTF-8, normalizes line endings to "\n", and removes
-// byte-order marks. An error matches ErrEncoding, and never quotes the text.
+// ToUTF8 converts data to UTF-8 as its byte-order mark says, and removes that mark. Data without a mark is returned
+// unchanged, even if it is not text. Invalid UTF-16 becomes U+FFFD.
+func ToUTF8(data []byte) []byte {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // neither transformer can fail
+	return text
+}
+
+// Decode is like ToUTF8, but requires the result to be text. It also normalizes line endings to "\n", and removes
+// further byte-order marks. An error matches ErrEncoding, and never quotes the text.
 func Decode(data []byte) (string, error) {
-	text, err := toUTF8(data)
-	if err != nil {
-		return "", err
+	if HasZeroEnd(data) {
+		return "", ErrZeros
 	}
-	if strings.ContainsRune(text, '\r') {
-		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
+	text := strings.ReplaceAll(strings.ReplaceAll(string(ToUTF8(data)), "\r\n", "\n"), "\r", "\n")
+	if i := strings.IndexByte(text, 0); i >= 0 {
+		return "", notText(text[:i], "a zero byte")
+	}
+	// IndexRune finds invalid bytes too. U+FFFD itself is an error only if it has replaced some.
+	if i := strings.IndexRune(text, utf8.RuneError); i >= 0 && !utf8.Valid(data) {
+		return "", notText(text[:i], "an invalid character")
 	}
 	return strings.ReplaceAll(text, mark, ""), nil
+}
+
+// notText returns the error for a problem that follows some text.
+func notText(before, problem string) error {
+	return fmt.Errorf("%w: line %d contains %s: save the file as UTF-8", ErrEncoding, 1+strings.Count(before, "\n"), problem)
 }
 
 // minZeros is the shortest run of zeros that counts as damage in a file with other content. Text
@@ -46,67 +63,3 @@ func HasZeroEnd(data []byte) bool {
 	hasRun := bytes.HasPrefix(data, zeros) || bytes.HasSuffix(data, zeros)
 	return len(data) > 0 && hasRun
 }
-
-func toUTF8(data []byte) (string, error) {
-	if HasZeroEnd(data) {
-		return "", ErrZeros
-	}
-	if order := utf16Order(data); order != nil {
-		return fromUTF16(data, order)
-	}
-	if i := bytes.IndexByte(data, 0); i >= 0 {
-		return "", fmt.Errorf("%w: line %d contains a zero byte: save the file as UTF-8", ErrEncoding, lineAt(data, i))
-	}
-	if i := invalidAt(data); i >= 0 {
-		return "", fmt.Errorf("%w: line %d contains the byte %#x, which suggests a legacy Windows encoding: save the file as UTF-8",
-			ErrEncoding, lineAt(data, i), data[i])
-	}
-	return string(data), nil
-}
-
-// utf16Order returns the byte order if data is UTF-16, and nil otherwise. Text without a byte-order
-// mark is treated as UTF-16 if one byte of its first character is zero. UTF-32, which no editor writes
-// by default, is excluded by the two zero bytes that end its mark.
-func utf16Order(data []byte) binary.ByteOrder {
-	isUTF32 := len(data) >= 4 && data[2] == 0 && data[3] == 0
-	if len(data) < 2 || isUTF32 {
-		return nil
-	}
-	switch first, second := data[0], data[1]; {
-	case first == 0xff && second == 0xfe, first != 0 && second == 0:
-		return binary.LittleEndian
-	case first == 0xfe && second == 0xff, first == 0 && second != 0:
-		return binary.BigEndian
-	}
-	return nil
-}
-
-func fromUTF16(data []byte, order binary.ByteOrder) (string, error) {
-	if len(data)%2 != 0 {
-		return "", fmt.Errorf("%w: it looks like UTF-16 but has an odd number of bytes: save the file as UTF-8", ErrEncoding)
-	}
-	units := make([]uint16, 0, len(data)/2)
-	for ; len(data) > 0; data = data[2:] {
-		units = append(units, order.Uint16(data))
-	}
-	text := string(utf16.Decode(units))
-	if strings.ContainsAny(text, "\x00\ufffd") {
-		return "", fmt.Errorf("%w: it looks like UTF-16 but contains invalid characters: save the file as UTF-8", ErrEncoding)
-	}
-	return text, nil
-}
-
-// invalidAt returns the index of the first byte that is not UTF-8, or -1.
-func invalidAt(data []byte) int {
-	for i := 0; i < len(data); {
-		r, size := utf8.DecodeRune(data[i:])
-		if r == utf8.RuneError && size == 1 {
-			return i
-		}
-		i += size
-	}
-	return -1
-}
-
-// lineAt returns the number of the line that contains the byte at index i.
-func lineAt(data []byte, i int) int { return 1 + bytes.Count(data[:i], []byte("\n")) }

@@ -1,9 +1,9 @@
 // Package textfile reads text files that users edit: keys, certificates, IDs, known peers, passphrases,
 // tokens, plans and results.
 //
-// Editors and shells encode the same text differently. Decode accepts UTF-8 with or without a
-// byte-order mark, and UTF-16 as written by Windows PowerShell and Notepad, and it normalizes line
-// endings to "\n". If the encoding is ambiguous, the error describes the problem and how to fix it.
+// A byte-order mark decides the encoding, and everything else is UTF-8. That covers what Windows PowerShell and
+// Notepad write. The error for a file that is then not text says to save it as UTF-8. Only stored data accepts more:
+// see DecodeStored and Passphrase.
 //
-// Decode, Passphrase and IsWeak are pure. Only read.go opens files.
+// Only read.go opens files. The rest is pure.
 package textfile

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 )
 
 // Passphrase returns the canonical form of a passphrase, which does not depend on how it was typed or
 // saved: UTF-8 in NFC, trimmed, with single spaces between words. Text that is not Unicode is decoded
 // as Windows-1252, a superset of Latin-1 that older editors use in Western Europe and America. Binary
-// data is returned unchanged.
+// data is returned unchanged. Keys are derived from the result, so it must never change.
 func Passphrase(raw string) string {
 	text, _, ok := decodePassphrase(raw)
 	if !ok {
@@ -36,31 +37,13 @@ func IsLegacy(raw string) bool {
 // decodePassphrase decodes raw. ok is false for binary data.
 func decodePassphrase(raw string) (text string, legacy, ok bool) {
 	for _, end := range []string{"", "\n"} { // UTF-16 may have lost its last byte, which looked like a line ending
-		if text, err := Decode([]byte(raw + end)); err == nil {
+		if text, err := DecodeStored([]byte(raw + end)); err == nil {
 			return text, false, true
 		}
 	}
-	text = decodeWindows1252(raw)
+	text, _ = charmap.Windows1252.NewDecoder().String(raw) // it replaces undefined bytes, and cannot fail
 	ok = !strings.ContainsFunc(text, isBinary)
 	return text, ok, ok
-}
-
-// windows1252 contains the characters of the bytes 0x80 to 0x9F. All other bytes are as in Latin-1.
-const windows1252 = "€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ"
-
-// decodeWindows1252 converts text to UTF-8. Package charmap would do the same, but it links the
-// tables of all its encodings into every program.
-func decodeWindows1252(raw string) string {
-	special := []rune(windows1252)
-	var text strings.Builder
-	for _, b := range []byte(raw) {
-		r := rune(b)
-		if b >= 0x80 && b <= 0x9f {
-			r = special[b-0x80]
-		}
-		text.WriteRune(r)
-	}
-	return text.String()
 }
 
 // isBinary reports whether a character indicates binary data.

@@ -61,13 +61,20 @@ func Bytes(path string, limit int, access Access) ([]byte, error) {
 }
 
 // Read reads a text file of at most limit bytes, and decodes it as Decode does.
-func Read(path string, limit int, access Access) (string, error) {
+func Read(path string, limit int) (string, error) { return read(path, limit, Anyone, Decode) }
+
+// ReadStored is like Read, but decodes the file as DecodeStored does, and checks its permissions.
+func ReadStored(path string, limit int, access Access) (string, error) {
+	return read(path, limit, access, DecodeStored)
+}
+
+func read(path string, limit int, access Access, decode func([]byte) (string, error)) (string, error) {
 	data, err := Bytes(path, limit, access)
 	if err != nil {
 		return "", err
 	}
 	defer clear(data)
-	text, err := Decode(data)
+	text, err := decode(data)
 	return text, disk.InFile(path, err)
 }
 

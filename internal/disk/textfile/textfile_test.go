@@ -22,29 +22,33 @@ func TestDecodeAcceptsCommonEncodings(t *testing.T) {
 		"two files joined":          mark + "five random wörds\r\n" + mark + "and 🐟\n",
 		"UTF-16, little-endian":     encode16(binary.LittleEndian, mark+crlf),
 		"UTF-16, big-endian":        encode16(binary.BigEndian, mark+want),
-		"UTF-16 without a mark":     encode16(binary.LittleEndian, want),
-		"UTF-16 BE without a mark":  encode16(binary.BigEndian, want),
 		"mixed line ends and marks": "five random wörds\r\nand 🐟\n" + mark,
 	} {
 		if got, err := Decode([]byte(data)); err != nil || got != want {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
-	if got, err := Decode(nil); err != nil || got != "" {
-		t.Errorf("an empty file: %q, %v", got, err)
+	for _, text := range []string{"", "a", "\ufffd"} {
+		if got, err := Decode([]byte(text)); err != nil || got != text {
+			t.Errorf("%q: %q, %v", text, got, err)
+		}
 	}
 }
 
 func TestDecodeErrorsDescribeTheProblem(t *testing.T) {
 	for name, c := range map[string]struct{ data, want string }{
-		"a Windows code page": {"one\nw\xf6rds", "line 2 contains the byte 0xf6, which suggests a legacy Windows encoding: save the file as UTF-8"},
-		"a zero byte":         {"one\ntwo\x00", "line 2 contains a zero byte"},
-		"half a character":    {encode16(binary.LittleEndian, mark+"one") + "x", "odd number of bytes"},
-		"half a pair":         {"\xff\xfe\x00\xd8", "invalid characters"},
-		"UTF-32":              {"\xff\xfe\x00\x00a\x00\x00\x00", "zero byte"},
+		"a Windows code page":      {"one\r\nw\xf6rds", "line 2 contains an invalid character"},
+		"a mark and a code page":   {mark + "\xf6", "line 1 contains an invalid character"},
+		"a mark in a character":    {"\xc3" + mark + "\xb6", "line 1 contains an invalid character"},
+		"a zero byte":              {"one\ntwo\x00", "line 2 contains a zero byte"},
+		"UTF-16 without a mark":    {encode16(binary.LittleEndian, "one"), "line 1 contains a zero byte"},
+		"UTF-16 BE without a mark": {encode16(binary.BigEndian, "one"), "line 1 contains a zero byte"},
+		"half a character":         {encode16(binary.LittleEndian, mark+"one\n") + "x", "line 2 contains an invalid character"},
+		"half a pair":              {"\xff\xfe\x00\xd8", "line 1 contains an invalid character"},
+		"UTF-32":                   {"\xff\xfe\x00\x00a\x00\x00\x00", "line 1 contains a zero byte"},
 	} {
 		got, err := Decode([]byte(c.data))
-		if !errors.Is(err, ErrEncoding) || !strings.Contains(err.Error(), c.want) {
+		if !errors.Is(err, ErrEncoding) || !strings.HasSuffix(err.Error(), c.want+": save the file as UTF-8") {
 			t.Errorf("%s: %q, %v, want %q", name, got, err, c.want)
 		}
 	}
@@ -87,10 +91,10 @@ func TestReadChecksSizeAndMode(t *testing.T) {
 	if err := os.WriteFile(path, []byte(mark+"words\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := Read(path, 10, OwnerReads); err != nil || got != "words\n" {
+	if got, err := ReadStored(path, 10, OwnerReads); err != nil || got != "words\n" {
 		t.Errorf("%q, %v", got, err)
 	}
-	if _, err := Read(path, 9, OwnerReads); err == nil || !strings.Contains(err.Error(), path+" is larger than 9 bytes") {
+	if _, err := ReadStored(path, 9, OwnerReads); err == nil || !strings.Contains(err.Error(), path+" is larger than 9 bytes") {
 		t.Errorf("too long: %v", err)
 	}
 	if runtime.GOOS == "windows" {
@@ -112,7 +116,7 @@ func TestReadChecksSizeAndMode(t *testing.T) {
 		if err := os.Chmod(path, c.mode); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Read(path, 10, c.access)
+		_, err := ReadStored(path, 10, c.access)
 		if c.want == "" && err != nil || c.want != "" && (!errors.Is(err, ErrMode) || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("mode %#o: %v, want %q", c.mode, err, c.want)
 		}

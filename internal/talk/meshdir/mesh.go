@@ -84,7 +84,7 @@ func (m *mesh) readList() error {
 // knownKeys returns the keys in a known-peers file. The node creates a missing file, and reports a malformed one.
 func knownKeys(path string) (keys []curve.Key) {
 	raw, _ := os.ReadFile(path)
-	text, _ := textfile.Decode(raw)
+	text, _ := textfile.DecodeStored(raw)
 	for line := range strings.Lines(text) {
 		if fields := strings.Fields(line); len(fields) > 1 && fields[0][0] != '#' {
 			if key, err := curve.ParseKey(fields[1]); err == nil {

@@ -3,11 +3,14 @@ package junit
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -26,7 +29,11 @@ var (
 // repair converts a file to UTF-8 without an XML declaration, and escapes the characters that XML
 // forbids. Some runners copy the color codes of a test's output into their report.
 func (r *reader) repair(raw []byte) string {
-	raw = bytes.TrimPrefix(r.toUTF8(raw), []byte("\ufeff"))
+	raw = r.toUTF8(raw)
+	if bytes.IndexByte(raw, 0) >= 0 {
+		r.warn("it contains zero bytes, which are ignored")
+		raw = bytes.ReplaceAll(raw, []byte{0}, nil)
+	}
 	// The decoder would reject version 1.1, and the encoding no longer applies.
 	raw = raw[len(declaration.Find(raw)):]
 	raw = bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n"))
@@ -35,80 +42,38 @@ func (r *reader) repair(raw []byte) string {
 	return usertext.Lines(string(raw))
 }
 
-// toUTF8 decodes a file. It returns the bytes that it cannot decode unchanged, or replaces them.
+// toUTF8 decodes a file, and replaces the bytes that are invalid. A byte-order mark overrides the declaration,
+// because PowerShell converts files without changing that.
 func (r *reader) toUTF8(raw []byte) []byte {
-	name := encodingOf(raw)
-	var charset encoding.Encoding
-	switch name {
-	case "utf-8":
-		if !utf8.Valid(raw) {
-			r.warn("it contains invalid UTF-8, which is escaped")
-		}
-		return raw
-	case "iso-8859-1", "latin-1", "latin1", "windows-1252", "cp1252", "us-ascii", "ascii":
-		return r.fromWindows1252(raw, name)
-	case "utf-16le":
-		charset = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case "utf-16be":
-		charset = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
-	default:
-		if r.charsets == nil {
-			r.warn(`its encoding "%s" is read as UTF-8: use the full zyre program to decode it`, name)
-			return raw
-		}
-		charset = r.charsets(name)
-	}
-	if charset == nil {
-		r.warn(`its encoding "%s" is unknown, and is read as UTF-8`, name)
-		return raw
-	}
-	text, err := charset.NewDecoder().Bytes(raw)
-	if err != nil || bytes.ContainsRune(text, utf8.RuneError) {
-		r.warn(`it contains characters that are not valid in its encoding "%s"`, name)
+	replacement := []byte(string(utf8.RuneError))
+	text, _, _ := transform.Bytes(unicode.BOMOverride(r.declared(raw).NewDecoder()), raw) // Decoders replace instead of failing.
+	text = bytes.ToValidUTF8(text, replacement)                                           // BOMOverride does not check what follows the mark of UTF-8.
+	if bytes.Count(text, replacement) > bytes.Count(raw, replacement) {
+		r.warn("it contains bytes that are invalid in its encoding, which are replaced")
 	}
 	return text
 }
 
-// encodingOf returns the lower-case name of a file's encoding. A byte order mark, or the width of the first
-// character, overrides the declaration, because PowerShell converts files without changing it.
-func encodingOf(raw []byte) string {
-	for _, known := range [...]struct{ name, mark, bracket string }{
-		{"utf-32le", "\xff\xfe\x00\x00", "<\x00\x00\x00"},
-		{"utf-32be", "\x00\x00\xfe\xff", "\x00\x00\x00<"},
-		{"utf-16le", "\xff\xfe", "<\x00"},
-		{"utf-16be", "\xfe\xff", "\x00<"},
-	} {
-		if bytes.HasPrefix(raw, []byte(known.mark)) || bytes.HasPrefix(raw, []byte(known.bracket)) {
-			return known.name
-		}
-	}
-	match := declaredEncoding.FindSubmatch(declaration.Find(raw)) // None is found after the mark of UTF-8.
+// declared returns the encoding in the XML declaration at the start of a file, or else UTF-8.
+func (r *reader) declared(raw []byte) encoding.Encoding {
+	match := declaredEncoding.FindSubmatch(declaration.Find(raw))
 	if match == nil {
-		return "utf-8"
+		return unicode.UTF8
 	}
 	name := strings.ToLower(string(match[1]))
-	if name == "utf8" || strings.HasPrefix(name, "utf-16") || strings.HasPrefix(name, "utf-32") {
-		return "utf-8" // The declaration has one byte for each character. .NET writes such files.
+	switch {
+	// A declaration with one byte for each character cannot be UTF-16 or UTF-32, although .NET writes such files.
+	case strings.HasPrefix(name, "utf"), name == "us-ascii", name == "ascii":
+		return unicode.UTF8
+	case slices.Contains([]string{"iso-8859-1", "latin-1", "latin1", "windows-1252", "cp1252"}, name):
+		return charmap.Windows1252 // The printable characters of Latin-1 are a subset.
+	case r.charsets == nil:
+		r.warn(`its encoding "%s" is read as UTF-8: use the full zyre program to decode it`, name)
+		return unicode.UTF8
 	}
-	return name
-}
-
-// fromWindows1252 also decodes Latin-1 and ASCII, whose printable characters are subsets.
-func (r *reader) fromWindows1252(raw []byte, name string) []byte {
-	if utf8.Valid(raw) {
-		if utf8.RuneCount(raw) < len(raw) {
-			r.warn(`it declares the encoding "%s", but is read as UTF-8, which it appears to be`, name)
-		}
-		return raw
+	if charset := r.charsets(name); charset != nil {
+		return charset
 	}
-	from0x80 := []rune("€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ")
-	var text []byte
-	for _, b := range raw {
-		char := rune(b)
-		if b >= 0x80 && b < 0xa0 {
-			char = from0x80[b-0x80]
-		}
-		text = utf8.AppendRune(text, char)
-	}
-	return text
+	r.warn(`its encoding "%s" is unknown, and is read as UTF-8`, name)
+	return unicode.UTF8
 }

@@ -82,7 +82,7 @@ func TestTextsAreEscapedRedactedAndLimited(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := r.Suites[0].Cases[0]
-	if f := c.Failures[0]; c.Name != "test_***" || f.Message != `*** \x1b[31m\xff ��\u009b` || len(f.Text) > MaxText+50 || !strings.HasSuffix(f.Text, "end") {
+	if f := c.Failures[0]; c.Name != "test_***" || f.Message != `*** \x1b[31m� ��\u009b` || len(f.Text) > MaxText+50 || !strings.HasSuffix(f.Text, "end") {
 		t.Errorf("name %q, message %q, %d bytes", c.Name, f.Message, len(f.Text))
 	}
 	if text, _ := xml.Marshal(r); strings.Contains(string(text), "hunter") || strings.Contains(string(text), "a<b") {

@@ -87,7 +87,8 @@ func TestRulesThatAreNotAppliedAreReported(t *testing.T) {
 }
 
 func TestNothingIsSentIfTheProjectsOwnRulesCannotBeApplied(t *testing.T) {
-	for name, rules := range map[string]string{".gitignore": "\xff\xfex\x00\n\x00", ".hgignore": "x\n"} {
+	appendedInUTF16 := strings.Repeat("# a comment\n", 100) + "x\x00\n\x00"
+	for rules, name := range map[string]string{"\xff\xfex\x00\n\x00": ".gitignore", appendedInUTF16: ".gitignore", "x\n": ".hgignore"} {
 		if _, err := Take(t.Context(), newRepository(t, files{name: rules, "x": ""}), Filter{}); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -96,6 +97,13 @@ func TestNothingIsSentIfTheProjectsOwnRulesCannotBeApplied(t *testing.T) {
 		check.NoError(t, s.Close())
 		check.Equal(t, "warnings about a nested "+name, len(s.Warnings), 1)
 	}
+}
+
+func TestIgnoreRulesNeedNotBeUTF8(t *testing.T) {
+	s, err := Take(t.Context(), newRepository(t, files{".gitignore": "caf\xe9\n"}), Filter{})
+	check.NoError(t, err)
+	check.NoError(t, s.Close())
+	check.Equal(t, "warnings", len(s.Warnings), 0)
 }
 
 func TestSecretsAndResultsAreLeftOut(t *testing.T) {

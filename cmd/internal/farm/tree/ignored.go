@@ -3,7 +3,6 @@ package tree
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -57,8 +56,8 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 func (l *lister) checkRules(name string, has func(child string) bool) error {
 	var problem string
 	switch {
-	case has(ignoreFile) && isUTF16(filepath.Join(l.top, name, ignoreFile)):
-		problem = path.Join(name, ignoreFile) + " are not applied, because git cannot read UTF-16: save the file as UTF-8"
+	case has(ignoreFile) && hasZeroByte(filepath.Join(l.top, name, ignoreFile)):
+		problem = path.Join(name, ignoreFile) + " are not applied, because git cannot read rules with zero bytes: save the file as UTF-8"
 	case has(".hgignore") && !has(ignoreFile):
 		problem = path.Join(name, ".hgignore") + " are not applied: add a .gitignore file"
 	default:
@@ -75,17 +74,13 @@ func (l *lister) isIgnored(name string) bool {
 	return path.Base(name) == GitDir || l.ignored[norm.NFC.String(name)]
 }
 
-func isUTF16(file string) bool {
+// hasZeroByte reports whether a regular file is not text. Any other byte may be part of a file name.
+func hasZeroByte(file string) bool {
 	if info, err := os.Lstat(file); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	f, err := os.Open(file)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	head, _ := io.ReadAll(io.LimitReader(f, 64)) // The snapshot reports an unreadable file.
-	return slices.Contains(head, 0)
+	rules, _ := os.ReadFile(file) // The snapshot reports an unreadable file.
+	return slices.Contains(rules, 0)
 }
 
 // ignoredInRepository returns the paths below dir that git ignores. It runs git instead of parsing

@@ -44,7 +44,7 @@ var separators = strings.NewReplacer(", ", " ", ",host", " host", ",workload", "
 // ReadPlan reads and validates a plan. hosts and duration override the file's settings unless they are
 // 0. An error in the content includes its line number.
 func ReadPlan(path string, hosts int, duration time.Duration) (*Plan, error) {
-	text, err := textfile.Read(path, maxPlanSize, textfile.Anyone)
+	text, err := textfile.Read(path, maxPlanSize)
 	if err != nil {
 		return nil, err
 	}

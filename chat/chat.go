@@ -227,8 +227,8 @@ func (c *Chat) Fetch(ctx context.Context, id string) (io.ReadSeekCloser, error) 
 }
 
 // Delete deletes one of the user's own messages, here and in all other chats, even those that are offline now.
-// It cancels a private message that is still waiting. Release 0.3.0 and earlier, programs that only exchange
-// plain text, and anybody who has made a copy keep theirs.
+// It cancels a private message that is still waiting. Programs that only exchange plain text, and anybody who
+// has made a copy, keep theirs.
 //
 // The error matches fs.ErrNotExist if there is no such message or the chat has left its room, and
 // fs.ErrPermission if somebody else wrote it.

@@ -34,10 +34,10 @@ func TestAnIDReachesOnlyItsKey(t *testing.T) {
 				bob := addUser(t, lan, "bob", encrypted)
 				node := bob.chat().Node().ID()
 				id := ann.awaitPresence("bob", true).ID
-				check.Equal(t, "the ID is that of release 0.5.0", id == node.String(), name == "with Dir")
+				check.Equal(t, "the ID is that of the node", id == node.String(), name == "with Dir")
 				check.Equal(t, "the author's ID", ann.awaitMessage(Said, check.Must(bob.room().Say(ctx, "hi")).ID).From.ID, id)
 				private := check.Must(ann.chat().With(id))
-				check.Equal(t, "the conversation for an ID of release 0.5.0", check.Must(ann.chat().With(node.String())), private)
+				check.Equal(t, "the conversation for the ID of the node", check.Must(ann.chat().With(node.String())), private)
 				bob.Stop()
 				ann.awaitPresence("bob", false)
 				queued := check.Must(private.SendFile(ctx, newFile(t, "code", "8812")))

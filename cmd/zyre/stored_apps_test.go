@@ -181,5 +181,8 @@ func TestStoredChatArchiveOpens(t *testing.T) {
 			s.Errorf("the archive contains %q, want %q", archived, want)
 		}
 		clitest.WantFile(s.T, s.path(fmt.Sprintf("chat-dave/open/files/%x", sha256.Sum256([]byte("agenda\n")))), "agenda\n")
+		if _, err := os.Stat(s.path("chat-dave/open/archive/files")); !errors.Is(err, os.ErrNotExist) {
+			s.Errorf("the links to kept attachments remain: %v", err)
+		}
 	})
 }

@@ -2,7 +2,6 @@ package talk
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -50,26 +49,6 @@ func TestTheHostIsNotifiedOnlyAboutItsOwnFiles(t *testing.T) {
 	}
 	if taken := f.take(Taken); len(taken) != 1 || taken[0].Who.Guest != miaID || taken[0].Message.File.Name != "ann's" {
 		t.Errorf("events: %+v", taken)
-	}
-}
-
-func TestWhichDownloadsWereAskedFor(t *testing.T) {
-	for _, tt := range []struct {
-		flags, room  string
-		size, offset int64
-		want         bool
-	}{
-		{"lasting history", FirstRoom, 8 << 20, 0, false},
-		{"lasting history", FirstRoom, 9e6, 0, true},
-		{"lasting history", FirstRoom, 9e6, 9e6, false},
-		{"lasting history asked", FirstRoom, 9e6, 0, false},
-		{"history", FirstRoom, 1, 0, true},
-		{"history", Whispers, maxPrefetch, 0, false},
-		{"history", Whispers, maxPrefetch + 1, 0, true},
-	} {
-		e := &entry{Record: record{Room: tt.room, File: File{Size: tt.size}}}
-		got := fileRequest{Offset: tt.offset}.isAsked(e, map[string]string{Header: "1 " + tt.flags})
-		check.Equal(t, fmt.Sprint(tt), got, tt.want)
 	}
 }
 

@@ -173,7 +173,9 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	}
 	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
 	cfg.Headers = c.headers(cfg.Headers)
-	c.files = attachments.New(c.filesConfig(c.historyDir(), opt.Files))
+	filesConfig := c.filesConfig(c.historyDir(), opt.Files)
+	filesConfig.KeepsFiles = c.history.KeepsFiles()
+	c.files = attachments.New(filesConfig)
 
 	var err error
 	c.node, err = zyre.Start(ctx, cfg)
@@ -273,7 +275,6 @@ func (c *Chat) begin() (err error) {
 	if err != nil {
 		return err
 	}
-	c.linkKeptFiles()
 	if err := c.openBox(); err != nil && c.isEmbedded {
 		return err
 	}
@@ -343,7 +344,6 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.profileChanged() // records when the people who are online were last seen
 		c.history.CopyToArchive(c.readers())
 		c.mu.Unlock()
-		c.linkKeptFiles()
 		if saveErr := c.Save(); saveErr != nil {
 			err = errors.Join(err, fmt.Errorf("%w: %w", ErrLatestNotSaved, saveErr))
 		}

@@ -124,7 +124,7 @@ func (c *Chat) receiveRun(p *peer, claim *runClaim) {
 
 // takeDueClaims returns the claims to send to a peer with its presence. The caller must hold mu.
 func (c *Chat) takeDueClaims(p *peer) (due []packet) {
-	if !p.isChat || !slices.Contains(p.Flags, flagClones) { // a chat in another cluster would show a packet as text
+	if !p.isChat { // a chat in another cluster would show a packet as text
 		return nil
 	}
 	if !p.hasPresence && c.clones.own != nil {

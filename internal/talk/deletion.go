@@ -20,7 +20,7 @@ import (
 // and order. It is therefore stored, synchronized and limited like that message. No seat sees it.
 
 // DeletionCaveat tells a user who deletes a message which copies remain.
-const DeletionCaveat = "Older versions of the chat, other programs and saved files keep their copy."
+const DeletionCaveat = "Other programs and saved files keep their copy."
 
 // ErrNotErased means that Delete succeeded, except that it could not write to the disk.
 var ErrNotErased = errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
@@ -36,7 +36,7 @@ func (s *Seat) checkDeletable(e *entry) error {
 	case len(e.Signer) == 0:
 		return errors.New("the message is not signed, because this chat runs as a script: use --state DIR to be able to delete messages")
 	case !s.chat.canSignDeletion(e):
-		return errors.New("the message was written with an older version of the chat, or under another identity")
+		return errors.New("the message was written under another identity, or before this chat could delete messages")
 	}
 	return nil
 }
@@ -50,8 +50,8 @@ func (c *Chat) canSignDeletion(e *entry) bool {
 	return e.Deletable && c.signer != nil && ed25519.PublicKey(e.Signer).Equal(c.signer.Public())
 }
 
-// Delete deletes messages here and in all chats that support deletion, and cancels those that are waiting. If
-// the seat may not delete one of them, it deletes none. On success, their text is no longer on this chat's disk.
+// Delete deletes messages here and in all other chats, and cancels those that are waiting. If the seat may not
+// delete one of them, it deletes none. On success, their text is no longer on this chat's disk.
 func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 	c := s.chat
 	entries, err := s.beginDeletion(ids)
@@ -127,9 +127,8 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 		deletion.State = Waiting
 	}
 	life := retention.Wait(retention.Deletion, true)
-	mayHaveLetter := !c.lacks(e.To.Node, flagDelete) // only a call can check first whether it has been upgraded
 	c.mu.Unlock()
-	if e.Room == Whispers && mayHaveLetter {
+	if e.Room == Whispers {
 		c.postLetter(ctx, deletion, life)
 	}
 	c.mu.Lock()

@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
-	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -79,26 +78,5 @@ func TestAnotherAuthorsMessageGrantsNoWhisperedFile(t *testing.T) {
 		ann.Stop()
 		time.Sleep(time.Second)
 		dave.wantFile(published, "plan")
-	})
-}
-
-func TestADeletionReachesAChatThatWasUpgradedOffline(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
-		ann.whisper("bob", "secret")
-		bob.Stop()
-		time.Sleep(time.Second)
-		c := ann.current()
-		c.mu.Lock()
-		contact, _ := c.people.Contact(bob.current().node.ID())
-		contact.Flags = nil
-		c.people.Restore([]*people.Contact{&contact})
-		c.mu.Unlock()
-		ann.delete("secret")
-		ann.restart()
-		bob.restart()
-		time.Sleep(2 * retryDelay)
-		bob.want(Whispers)
 	})
 }

@@ -2,9 +2,7 @@ package talk
 
 import (
 	"bytes"
-	"context"
 	"crypto/ed25519"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -14,41 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
-
-// addReleased adds a chat that announces only what released chats do, and therefore keeps and relays deleted
-// messages. The released program itself cannot run in a simulation; package releases tests it.
-func addReleased(t *testing.T, lan *zyretest.LAN) *desk {
-	d := &desk{t: t}
-	d.Host = lan.Host("old", func(ctx context.Context, dir string) (err error) {
-		c := newChat("", Options{})
-		c.joined = []string{FirstRoom}
-		c.host.name = "old"
-		c.files = attachments.New(c.filesConfig(dir, Limits{}))
-		headers := map[string]string{Header: "1 files lasting history"}
-		if c.node, err = zyre.Start(ctx, zyre.Config{Name: "old", Groups: c.joined, Headers: headers}); err != nil {
-			return err
-		}
-		c.people.SetNode(c.node)
-		c.ctx, c.cancel = context.WithCancel(ctx)
-		err = c.begin()
-		d.mu.Lock()
-		d.chat = c
-		d.mu.Unlock()
-		for c.events.ready.wait(ctx) {
-			c.events.Take()
-		}
-		return errors.Join(err, c.Close(context.WithoutCancel(ctx)), c.node.Close(context.WithoutCancel(ctx)))
-	})
-	time.Sleep(2 * time.Second)
-	return d
-}
 
 func (d *desk) delete(words string) {
 	d.t.Helper()
@@ -147,7 +115,7 @@ func TestChatsAgreeAfterDeletions(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
-				o := &deletingOffice{office: newOffice(t, lan, seed), old: addReleased(t, lan)}
+				o := &deletingOffice{office: newOffice(t, lan, seed), reader: addDesk(t, lan, "reader")}
 				addProgram(lan, "logger") // so that plain copies are shouted too
 				for i := range 4 {
 					o.desks = append(o.desks, addDesk(t, lan, fmt.Sprint("p", i)))
@@ -164,10 +132,10 @@ func TestChatsAgreeAfterDeletions(t *testing.T) {
 	}
 }
 
-// A deletingOffice is an office with a released chat, in which people delete messages.
+// A deletingOffice is an office in which people delete messages.
 type deletingOffice struct {
 	*office
-	old     *desk
+	reader  *desk // writes nothing
 	deleted []string
 }
 
@@ -180,14 +148,14 @@ func (o *deletingOffice) step(text string) {
 	messages := slices.Concat(d.seat().Messages(FirstRoom, -1), d.seat().Messages(Whispers, -1))
 	switch n := o.rng.IntN(100); {
 	case n < 10:
-		o.lan.Partition(d.Host, []*desk{o.old, next}[n%2].Host)
+		o.lan.Partition(d.Host, []*desk{o.reader, next}[n%2].Host)
 	case n < 15:
 		o.lan.Heal()
 	case n < 20:
 		d.Kill()
 		d.restart()
 	case n < 30:
-		d.whisperParty(text, next.String(), "old")
+		d.whisperParty(text, next.String(), "reader")
 	case n < 40:
 		o.said = append(o.said, text)
 		d.must(d.seat().Attach(ctx, FirstRoom, text, strings.NewReader(text)))
@@ -225,6 +193,7 @@ func deletionBy(key ed25519.PrivateKey, message record) record {
 func (o *deletingOffice) check() {
 	t := o.t
 	kept := slices.DeleteFunc(o.said, func(text string) bool { return slices.Contains(o.deleted, text) })
+	check.Equal(t, "files of the reader", o.reader.filesWith(o.deleted...), "")
 	for _, d := range o.desks {
 		var got []string
 		for _, m := range d.seat().Messages(FirstRoom, -1) {
@@ -235,15 +204,7 @@ func (o *deletingOffice) check() {
 		}
 		check.Equal(t, d.String(), fmt.Sprint(got), fmt.Sprint(kept))
 		check.Equal(t, "files of "+d.String(), d.filesWith(o.deleted...), "")
-		check.Equal(t, "days still to fetch", d.daysToFetch(o.old)+o.old.daysToFetch(d), 0)
-	}
-	old := o.old.current()
-	hasCopy := slices.ContainsFunc(o.deleted, func(text string) bool { return len(old.host.Search(text, 1)) > 0 })
-	check.Equal(t, "the released chat has a deleted message", hasCopy, true)
-	old.mu.Lock()
-	defer old.mu.Unlock()
-	for _, e := range slices.Concat(old.room(FirstRoom).Entries(), old.room(Whispers).Entries()) {
-		check.Equal(t, "the released chat got something new", e.IsDeletion() || e.With != nil, false)
+		check.Equal(t, "days still to fetch", d.daysToFetch(o.reader)+o.reader.daysToFetch(d), 0)
 	}
 	t.Logf("%d kept, %d deleted", len(kept), len(o.deleted))
 }

@@ -17,7 +17,7 @@ func signingKey(seed byte) ed25519.PrivateKey {
 
 func TestOnlyTheSignerCanDelete(t *testing.T) {
 	f := newFixture(t)
-	f.enter(bobID, "bob", version, flagDelete)
+	f.enter(bobID, "bob", version)
 	unsigned := f.roomRecord("unsigned")
 	f.advance(time.Second)
 	signed := f.roomRecord("signed")
@@ -44,7 +44,7 @@ func TestOnlyTheSignerCanDelete(t *testing.T) {
 
 func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {
 	f := newFixture(t)
-	f.enter(bobID, "bob", version, flagDelete)
+	f.enter(bobID, "bob", version)
 	f.receive(bobID, packet{Record: new(f.roomRecord("first"))})
 	f.advance(time.Minute)
 	deletion := deletionBy(signingKey(1), f.roomRecord("missed"))

@@ -34,13 +34,15 @@ func (c *Chat) openDormant(dir *meshdir.Dir) (*dormant, error) {
 	d := &dormant{Store: history.New(c.now, newSignal()), dir: dir, lock: lock}
 	effects, err := d.Load(dir.Path)
 	c.reportDormant(effects)
+	if err == nil {
+		err = restoreLinkedFiles(dir.Path, d.Store)
+	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
 	cfg := c.filesConfig(dir.Path, c.files.Limits())
 	cfg.Ranks = d.referenced
 	d.files = attachments.New(cfg)
-	d.files.Link(d.KeptFiles) // restores what release 0.4.0 has deleted
 	return d, nil
 }
 

@@ -29,15 +29,12 @@ var (
 
 // A fileRequest requests an attachment from an offset, or its preview. A request from the end of the file
 // acknowledges that the caller has it.
-//
-// Previews and offers share the endpoint for files, because released nodes exempt only a fixed list of the
-// chat's endpoints from the roster's rules. Only chats with flagFiles are sent the optional fields.
 type fileRequest struct {
 	SHA256 string `json:"sha256"`
 	Offset int64  `json:"offset"`
 
 	Inbox   bool           `json:"inbox,omitempty"` // an inbox requests the file, not a person
-	Asked   bool           `json:"asked,omitempty"` // the caller's host has asked for the file; requires flagAsked
+	Asked   bool           `json:"asked,omitempty"` // the caller's host has asked for the file
 	Preview bool           `json:"preview,omitempty"`
 	Offers  *offersRequest `json:"offers,omitempty"` // if set, the other fields are not used
 }
@@ -226,10 +223,8 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 
 // downloadFrom appends the missing part of a file from one peer, and verifies the result.
 func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) error {
-	p, _ := c.node.Peer(from)
-	isAsked := d.isAsked && hasFlag(p.Headers, flagAsked)
 	return d.Resume(ctx, func(offset int64) iter.Seq2[[]byte, error] {
-		return c.requestFile(ctx, from, fileRequest{SHA256: d.File.SHA256, Offset: offset, Inbox: d.forInbox && c.SupportsOffers(from), Asked: isAsked})
+		return c.requestFile(ctx, from, fileRequest{SHA256: d.File.SHA256, Offset: offset, Inbox: d.forInbox, Asked: d.isAsked})
 	})
 }
 

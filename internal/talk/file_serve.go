@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/people"
-	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -181,7 +180,6 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 }
 
 func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
-	remote, _ := c.node.Peer(caller.ID)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.noteCopy(request, caller)
@@ -193,7 +191,7 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 		if !e.Outgoing || !c.wasSentTo(e, caller) || request.Offset > e.File.Size {
 			continue
 		}
-		c.reportFetched(e, who, fileRequest{Inbox: request.Inbox, Asked: request.isAsked(e, remote.Headers)})
+		c.reportFetched(e, who, request)
 		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.ID
 		if isAcknowledged && e.FilePending {
 			e.FilePending = false
@@ -203,19 +201,6 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 			}
 		}
 	}
-}
-
-// isAsked reports whether a person has started a download. An older chat does not say so, but has limits on what it
-// fetches automatically. Its headers do not show whether a long retention has raised them.
-func (r fileRequest) isAsked(e *entry, headers map[string]string) bool {
-	switch {
-	case hasFlag(headers, flagAsked), r.Inbox, r.Offset == e.File.Size:
-		return r.Asked
-	case e.Room == Whispers:
-		return e.File.Size > maxPrefetch
-	}
-	storesHistory := hasFlag(headers, flagPersistent) && hasFlag(headers, flagHistory)
-	return !storesHistory || e.File.Size > retention.MaxSmallFile
 }
 
 func (c *Chat) reportFetchedByGuest(m Message, guest Who) {

@@ -1,23 +1,59 @@
 package talk
 
 import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
+// filesDir is the subdirectory of the state directory that contains the attachments.
+const filesDir = "files"
+
 // filesConfig returns the settings of the store in a state directory, or of a temporary store for "".
 func (c *Chat) filesConfig(stateDir string, limits Limits) attachments.Config {
 	cfg := attachments.Config{Limits: limits, Ranks: c.fileRanks, EraseDue: c.saveDue}
 	if stateDir != "" {
-		cfg.Dir = filepath.Join(stateDir, "files")
-		cfg.LinkDir = filepath.Join(stateDir, history.ArchiveDir, "files")
+		cfg.Dir = filepath.Join(stateDir, filesDir)
 	}
 	return cfg
+}
+
+// restoreLinkedFiles removes the directory in which releases 0.5.0 to 0.9.0 have stored a hard link to each kept
+// attachment, because those links would outlast a deletion. It first restores the attachments of a loaded history
+// that are only there. Each step can be repeated, so the next start completes what a crash has interrupted.
+func restoreLinkedFiles(stateDir string, h *history.Store) error {
+	linkDir := filepath.Join(stateDir, history.ArchiveDir, filesDir)
+	links, err := os.ReadDir(linkDir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	dir := filepath.Join(stateDir, filesDir)
+	if err := cmp.Or(err, disk.MkdirAll(dir, 0o700)); err != nil {
+		return err
+	}
+	for _, link := range links {
+		path := filepath.Join(dir, link.Name())
+		_, err := os.Stat(path)
+		if err == nil || len(h.WithFile(link.Name())) == 0 {
+			continue
+		}
+		if err := os.Rename(filepath.Join(linkDir, link.Name()), path); err != nil {
+			return err
+		}
+	}
+	if err := disk.FlushDir(dir); err != nil {
+		return err
+	}
+	return os.RemoveAll(linkDir)
 }
 
 // fileRanks returns the rank of every file that a message refers to, by digest.
@@ -58,15 +94,6 @@ func (c *Chat) IsDeleted(room, id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.history.HasRoom(room) && slices.ContainsFunc(c.room(room).Entries(), func(e *entry) bool { return e.Matched && e.Deletes.String() == id })
-}
-
-// linkKeptFiles protects the attachments of kept messages from release 0.4.0.
-func (c *Chat) linkKeptFiles() {
-	c.files.Link(func() map[string]bool {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		return c.history.KeptFiles()
-	})
 }
 
 // warnOfFullStore warns before the quota of the store evicts attachments that the user keeps.

@@ -138,7 +138,6 @@ func (c *Chat) BringNotes() {
 		c.reportMove("notes and settings", old, waiting, err)
 		c.mu.Unlock()
 	}
-	c.linkKeptFiles()
 	isComplete := len(st.mesh.Predecessors()) == 0
 	c.mu.Lock()
 	defer c.mu.Unlock()

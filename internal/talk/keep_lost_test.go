@@ -48,6 +48,16 @@ func TestALostFileNeverShortensTheRetention(t *testing.T) {
 	}
 }
 
+func TestALostSettingIsNoticedBeforeAnyMessageExpires(t *testing.T) {
+	t.Parallel()
+	d := newDiary(t, 90*day)
+	d.say("recent")
+	d.stop()
+	check.NoError(t, os.Remove(d.path(history.ArchiveDir, history.KeepFile)))
+	d.start(Options{})
+	d.wantNotice("is missing, so this chat keeps all messages")
+}
+
 func TestAnUnreadableSettingIsLeftAloneWithItsMessages(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{filepath.Join(history.ArchiveDir, history.KeepFile), history.ArchiveDir, profileFile, history.JournalFile, identityFile} {

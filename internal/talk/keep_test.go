@@ -238,7 +238,7 @@ func TestPagesSpanTheArchive(t *testing.T) {
 	check.Equal(t, "days offered to peers", len(d.room(FirstRoom).Days()), 5)
 }
 
-func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
+func TestAHistoryFileThatIgnoresTheArchiveTakesPrecedence(t *testing.T) {
 	t.Parallel()
 	d := newDiary(t, Forever)
 	d.note("regretted")
@@ -252,8 +252,8 @@ func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
 
 	d.stop()
 	d.advance(31 * day)
-	d.rewriteAsReleased(`"entry"`) // expiry
-	d.must(os.RemoveAll(d.path("files")))
+	d.rewriteAsReleased(`"entry"`)                                            // expiry
+	d.must(os.Rename(d.path(filesDir), d.path(history.ArchiveDir, filesDir))) // only the links are left
 	d.start(Options{})
 	d.want(Whispers, "precious")
 	m := d.want(FirstRoom, "")[0]
@@ -392,7 +392,7 @@ func TestTheQuotaOfWhispersDoesNotEvictNotes(t *testing.T) {
 func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
 	f := newFixture(t)
 	f.must(f.SetKeep(Forever))
-	task := syncTask{f.enter(bobID, "bob", version, flagDelete), FirstRoom}
+	task := syncTask{f.enter(bobID, "bob", version), FirstRoom}
 	live, missed, whisper := f.roomRecord("live"), f.roomRecord("missed"), f.whisperRecord("private")
 	for _, r := range []*record{&live, &missed, &whisper} {
 		r.Sign(signingKey(1))

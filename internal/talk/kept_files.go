@@ -262,7 +262,7 @@ func (k *keeper) fetch(ctx context.Context, e *entry) error {
 	}
 	c.mu.Lock()
 	isWanted := c.history.Holds(e) && (c.history.Archives() || e.File.Size <= retention.MaxSmallFile)
-	if isWanted && !e.Unopened { // an earlier release has stored the message, or the file was evicted
+	if isWanted && !e.Unopened { // the file was evicted, or the message was stored without this mark
 		e.Unopened = true
 		c.history.Update(e)
 	}

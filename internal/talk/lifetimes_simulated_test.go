@@ -22,7 +22,7 @@ func (d *desk) restartAfter(elapsed time.Duration) {
 
 func TestAWhispersDeletionOutlivesItsLetter(t *testing.T) {
 	for _, wasGivenUp := range []bool{false, true} {
-		t.Run(fmt.Sprint("given up by an earlier release=", wasGivenUp), func(t *testing.T) {
+		t.Run(fmt.Sprint("stored as given up=", wasGivenUp), func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 				ann := addDesk(t, lan, "ann")
 				bob := addDesk(t, lan, "bob", keepsForever)

@@ -58,11 +58,11 @@ func (c *Chat) serveOffers(caller zyre.ID, request offersRequest) ([]byte, error
 	return model.Encode(page), nil
 }
 
-// SupportsOffers reports whether a peer is an online chat that serves previews and Offers. Older chats send
-// files to inboxes only with package content.
+// SupportsOffers reports whether a peer serves previews and Offers, as every online chat of this cluster does. Other
+// peers send files to inboxes only with package content.
 func (c *Chat) SupportsOffers(id zyre.ID) bool {
 	p, isOnline := c.node.Peer(id)
-	return isOnline && c.isChat(p.Headers) && hasFlag(p.Headers, flagFiles)
+	return isOnline && c.isChat(p.Headers)
 }
 
 // Offers returns the next attachments that a peer or its guests have sent to a room in its current run. Pass 0

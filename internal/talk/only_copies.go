@@ -14,7 +14,7 @@ import (
 // A copyState is what a chat knows about other copies of one offer.
 type copyState struct {
 	isConfirmed bool      // a peer has acknowledged a verified copy
-	sentTo      []zyre.ID // the peers that were sent all of it; release 0.6.0 does not acknowledge that
+	sentTo      []zyre.ID // the peers that were sent all of it; an inbox and a person who asks do not acknowledge that
 	pieces      int64     // the number of the furthest piece that was read for a peer, from 1
 }
 

@@ -102,7 +102,7 @@ func (c *Chat) saveCalls(entries ...*entry) {
 }
 
 // resumeWhispers tracks the whispers that an earlier run left undelivered. It also retries failed deletions, because
-// their receiver may have been upgraded, and earlier releases gave up after 30 days. The caller must hold mu.
+// their receiver may accept them now, and a stored history may have given up on some. The caller must hold mu.
 func (c *Chat) resumeWhispers() {
 	for _, e := range c.room(Whispers).Entries() {
 		if e.IsDeletion() && e.State == Failed && e.Reason != outbox.ErrGone.Error() {
@@ -172,9 +172,6 @@ func (c *Chat) callUntilAnswered(d *outbox.Delivery, e *entry, life time.Duratio
 		return ok && c.isChat(p.Headers) && hasRightKey
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
-		if p, ok := c.node.Peer(e.To.Node); ok && e.IsDeletion() && !hasFlag(p.Headers, flagDelete) {
-			return nil, errors.ErrUnsupported
-		}
 		// NoWait keeps the call from waiting for a later session, whose key isHere has not checked.
 		answer, err := c.mesh.Call(ctx, c.serviceName, c.envelopeOf(e), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
 		if err == nil || isRefusal(err) {

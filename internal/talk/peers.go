@@ -45,15 +45,6 @@ type peer struct {
 	needsOtherRun bool      // that reply has not been sent yet
 }
 
-// lacks reports whether a node is known not to announce a flag. The caller must hold mu.
-func (c *Chat) lacks(id zyre.ID, flag string) bool {
-	if p, isOnline := c.node.Peer(id); isOnline {
-		return !hasFlag(p.Headers, flag)
-	}
-	contact, isKnown := c.people.Contact(id)
-	return isKnown && !slices.Contains(contact.Flags, flag)
-}
-
 // Forget removes an offline person from People: another chat's host together with their guests, or a guest of
 // this chat. Their messages remain, and a host is listed again when they reconnect.
 func (c *Chat) Forget(a Address) error {
@@ -83,7 +74,12 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	p.isLeaf = ev.Headers[naming.LeafHeader] != ""
 	p.IsPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
-	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
+	// A chat without flagDelete would relay each deletion as an empty message. The node of a probe has no messages.
+	mustUpgrade := p.isChat && !hasFlag(ev.Headers, flagDelete) && p.Command == ""
+	if mustUpgrade {
+		c.noticeOnce("upgrade", "The chat of %s cannot delete messages, so its history is not fetched. Ask them to upgrade zyre.", QuoteName(p.NodeName))
+	}
+	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory) && !mustUpgrade
 	p.Flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	if c.isEncrypted {
 		p.Key, _ = curve.ParseKey(ev.Headers[zre.KeyHeader]) // the node has compared it with the authenticated key

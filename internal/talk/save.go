@@ -79,7 +79,6 @@ func (c *Chat) forgetAbsent() {
 
 func (c *Chat) cleanUpFiles() {
 	c.files.Prune()
-	c.linkKeptFiles()
 	c.warnOfFullStore()
 }
 

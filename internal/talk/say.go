@@ -197,8 +197,7 @@ func (c *Chat) pushRecord(ctx context.Context, r *record, to Selection) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
 	for _, p := range c.sender().Members(r.Room, to) {
-		isUnsupported := r.IsDeletion() && !hasFlag(p.Headers, flagDelete)
-		if !c.isChat(p.Headers) || isUnsupported {
+		if !c.isChat(p.Headers) {
 			continue
 		}
 		switch err := c.send(ctx, p.ID, frames); {

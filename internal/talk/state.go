@@ -146,6 +146,9 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
 		if err != nil {
 			return err
 		}
+		if err := restoreLinkedFiles(st.dir, c.history); err != nil {
+			c.notice("Some attachments may be unavailable, or stay on disk after their deletion: %v. Fix that, and restart the chat.", err)
+		}
 	}
 	secret, err := c.readIdentity(filepath.Join(st.dir, identityFile))
 	if err != nil {

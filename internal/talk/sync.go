@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
-	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -222,10 +221,6 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harv
 	c.mu.Lock()
 	for _, e := range c.room(w.room).OfDay(day) {
 		request.Have = append(request.Have, e.ID[:shortIDBytes]...)
-		// An older chat still has the deleted message. Without Matched, anyone could hide a message from this chat.
-		if e.Matched && !slices.Contains(w.peer.Flags, flagDelete) {
-			copy(request.Have[len(request.Have)-shortIDBytes:], e.Deletes[:])
-		}
 	}
 	c.mu.Unlock()
 	var text []byte
@@ -335,9 +330,6 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	var entries []*entry
 	err := c.workOnRoom(ctx, call, request.Room, func(r *history.Room) time.Duration {
 		entries = r.ServedOfDay(request.Day)
-		if c.lacks(call.Caller, flagDelete) {
-			entries = slices.DeleteFunc(entries, (*entry).IsDeletion)
-		}
 		return time.Duration(cap(entries)) * entryTime // includes those that were left out
 	})
 	if err != nil {
@@ -348,7 +340,7 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		if have[string(e.ID[:shortIDBytes])] {
 			continue
 		}
-		age := retention.ReportedAge(e.Kind(), c.now().Sub(time.UnixMilli(e.LocalTime)))
+		age := c.now().Sub(time.UnixMilli(e.LocalTime))
 		piece = append(piece, model.Encode(agedRecord{e.Record, age.Milliseconds()})...)
 		piece = append(piece, '\n')
 		if len(piece) >= pieceBytes {

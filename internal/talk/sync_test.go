@@ -68,20 +68,33 @@ func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
 	check.Equal(t, "response", string(body), string(model.Encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
 }
 
-// Release 0.5.0 ignores a deletion that is older than a year, and would keep its message.
-func TestAnOldDeletionIsServedWithAnAgeThatEveryReleaseAccepts(t *testing.T) {
+func TestAnOldDeletionIsStillServed(t *testing.T) {
 	const year = 365 * day
 	f := newFixture(t)
-	f.enter(bobID, "bob", version, flagDelete)
+	f.enter(bobID, "bob", version)
 	deletion := deletionBy(signingKey(1), f.roomRecord("regretted"))
 	f.receive(bobID, packet{Record: &deletion})
 	f.advance(2 * year)
 	request := fetchRequest{Room: FirstRoom, Day: deletion.Order / history.DayLength}
 	body := check.Must(f.serveFetch(t.Context(), &service.Request{Caller: bobID, Body: model.Encode(request)}))
 	served := check.Must(decodeHistory(body, FirstRoom))
-	if len(served) != 1 || served[0].Age >= year.Milliseconds() {
+	if len(served) != 1 || served[0].Age != (2*year).Milliseconds() {
 		t.Errorf("served %s", body)
 	}
+}
+
+func TestOnlyAChatThatCannotDeleteIsToldToUpgrade(t *testing.T) {
+	f := newFixture(t)
+	f.enter(zyre.ID{8}, "program")
+	f.enter(carolID, "carol", version, flagHistory)
+	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: zyre.ID{9}, Headers: probeConfig(zyre.Config{}, "", false).Headers})
+	check.Equal(t, "a probe is heard", f.peers[zyre.ID{9}].isChat, true)
+	check.Equal(t, "carol's history is fetched", f.peers[carolID].hasHistory, true)
+	check.Equal(t, "notices", len(f.take(Notice)), 0)
+
+	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: bobID, Name: "bob", Headers: map[string]string{Header: "1 files history"}})
+	wantContains(t, f.take(Notice)[0].Text, "Ask them to upgrade zyre")
+	check.Equal(t, "bob's history is fetched", f.peers[bobID].hasHistory, false)
 }
 
 func TestFetchedRecordsAreValidated(t *testing.T) {

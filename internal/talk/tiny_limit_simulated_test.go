@@ -15,7 +15,7 @@ func TestAChatWithATinyLimitAffectsOnlyItself(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
-		headers := map[string]string{Header: strings.Join([]string{version, flagHistory, flagFiles}, " ")}
+		headers := map[string]string{Header: strings.Join([]string{version, flagHistory, flagDelete}, " ")}
 		addProgramWith(lan, zyre.Config{Name: "tiny", Headers: headers, Limits: zyre.Limits{Message: 8}})
 		time.Sleep(5 * time.Second)
 		ann.say("hi")

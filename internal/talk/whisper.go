@@ -24,8 +24,7 @@ type envelope struct {
 	model.Record
 	With  []participant `json:"with,omitempty"`
 	After []reference   `json:"after,omitempty"`
-	// Deletion replaces the other fields. A chat that was downgraded while the call waited rejects it, instead of
-	// showing an empty whisper.
+	// Deletion replaces the other fields.
 	Deletion *record `json:"deletion,omitempty"`
 }
 
@@ -33,13 +32,8 @@ type envelope struct {
 func (c *Chat) envelopeOf(e *entry) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch {
-	case e.IsDeletion():
+	if e.IsDeletion() {
 		return model.Encode(map[string]record{"deletion": e.Record})
-	case c.lacks(e.To.Node, flagParties):
-		return model.Encode(e.Record)
-	case c.lacks(e.To.Node, flagGaps):
-		return model.Encode(envelope{Record: e.Record, With: e.With})
 	}
 	return model.Encode(envelope{Record: e.Record, With: e.With, After: e.After})
 }

@@ -121,21 +121,21 @@ func TestAMovedFileIsNotDownloadedAgain(t *testing.T) {
 	bob := clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	plan := clitest.WriteFile(t, "plan", "draft")
 	ann.Type("/file " + plan)
-	// An older chat publishes its files with package content.
-	older, err := content.Attach(startNode(t, port, zyre.Config{Name: "older", Headers: map[string]string{talk.Header: "1"}}), content.Options{Quiet: -1})
+	// A chat that does not share the protocol or the cluster publishes its files with package content.
+	other, err := content.Attach(startNode(t, port, zyre.Config{Name: "other", Headers: map[string]string{talk.Header: "2"}}), content.Options{Quiet: -1})
 	check.NoError(t, err)
-	check.NoError(t, older.PublishTo(talk.FirstRoom, plan, "old"))
-	for _, line := range []string{"ann sends plan", "older sends old"} {
+	check.NoError(t, other.PublishTo(talk.FirstRoom, plan, "old"))
+	for _, line := range []string{"ann sends plan", "other sends old"} {
 		bob.Want(line)
 		check.NoError(t, os.Remove(filepath.Join(inbox, "@CHAT", strings.Fields(line)[2])))
 	}
 	bob.Interrupt()
 
 	ann.Type("/file " + clitest.WriteFile(t, "notes", "new"))
-	check.NoError(t, older.PublishTo(talk.FirstRoom, plan, "second"))
+	check.NoError(t, other.PublishTo(talk.FirstRoom, plan, "second"))
 	bob = clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	bob.Want("ann sends notes")
-	bob.Want("older sends second")
+	bob.Want("other sends second")
 	wantMissing(t, filepath.Join(inbox, "@CHAT", "plan"))
 	wantMissing(t, filepath.Join(inbox, "@CHAT", "old"))
 

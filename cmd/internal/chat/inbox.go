@@ -78,7 +78,7 @@ func (b *inbox) onMessage(m talk.Message, isLive bool) error {
 	switch {
 	case b.talk.SupportsOffers(m.From.Node):
 		b.wake(m.From.Node).due[m.Room] = true
-	case isLive && m.From.Guest != "": // a guest of this chat, or of an older chat that publishes only its host's files
+	case isLive && m.From.Guest != "": // a guest of this chat, or of one that has just disconnected
 		s := b.wake(m.From.Node)
 		if len(s.queue) >= maxQueuedFiles {
 			return errors.New("too many files are waiting to be saved to the inbox")

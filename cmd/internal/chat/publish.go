@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Older chats and zyre receive cannot fetch attachments, so the host's own are also published to them with
+// Programs such as zyre receive cannot fetch attachments, so the host's own are also published to them with
 // package content. They attribute a file to the node that publishes it, and may run a command for it. Files
 // from guests and linked devices are therefore never published.
 
@@ -82,7 +82,7 @@ func (c *Session) publishAttachments() {
 				}
 			}
 			if err != nil {
-				c.note("Chats in %s can /get your files, but some could not be published for older chats and zyre receive: %s.",
+				c.note("Chats in %s can /get your files, but some could not be published for programs such as zyre receive: %s.",
 					console.Escape(room), console.Escape(err.Error()))
 			}
 			c.publishAttachments()
@@ -142,8 +142,9 @@ func (f *transfers) wantsPublished(_ context.Context, ev content.Event) bool {
 	}
 }
 
-// isRepeated reports whether an event is about a file from a chat that the inbox has received before. An older
-// chat offers its files again whenever it connects, even those that the user has moved away.
+// isRepeated reports whether an event is about a file from a chat that the inbox has received before. A chat
+// publishes files above talk.MaxFile, and those for another cluster. It offers them again whenever it connects, even
+// if the user has moved them away.
 func (f *transfers) isRepeated(ev *content.Event) bool {
 	p, _ := f.talk.Node().Peer(ev.Peer)
 	if f.options.Inbox == "" || p.Headers[talk.Header] == "" || ev.Group == "" {
@@ -154,7 +155,7 @@ func (f *transfers) isRepeated(ev *content.Event) bool {
 }
 
 // isAttachment reports whether an event is about a published file that its peer transfers as an attachment
-// instead. That happens in a room that also has older peers.
+// instead. That happens in a room that also has other programs.
 func (f *transfers) isAttachment(ev *content.Event) bool {
 	return ev.Group != "" && ev.File.Size <= talk.MaxFile && f.talk.SupportsOffers(ev.Peer)
 }

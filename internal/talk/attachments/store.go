@@ -37,7 +37,6 @@ type Store struct {
 	eraseDue  chan struct{}
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool)
 	downloads *downloadSlots
-	linkDir   string
 
 	// claims locks a name, so that only one goroutine at a time downloads or verifies that file.
 	claims goroutine.KeyedMutex
@@ -61,9 +60,10 @@ type Store struct {
 
 // A Config contains the settings of a Store.
 type Config struct {
-	Dir     string // if empty, the store is temporary
-	LinkDir string // see Link; empty for a temporary store
-	Limits  Limits
+	Dir    string // if empty, the store is temporary
+	Limits Limits
+	// KeepsFiles means that Dir has attachments of notes or kept messages.
+	KeepsFiles bool
 	// Ranks returns the rank of every file that a message refers to, by digest. Other files are deleted.
 	Ranks func() map[string]retention.Rank
 	// EraseDue gets a value, without blocking, when EraseDropped has work to do.
@@ -84,7 +84,6 @@ func New(cfg Config) *Store {
 		freeSpace: cfg.FreeSpace,
 		downloads: newDownloadSlots(),
 		dir:       cfg.Dir,
-		linkDir:   cfg.LinkDir,
 		temporary: cfg.Dir == "",
 		verified:  map[string]fs.FileInfo{},
 		pinned:    map[string]int64{},
@@ -97,7 +96,7 @@ func New(cfg Config) *Store {
 		s.freeSpace = diskFree
 	}
 	// The default must not evict kept attachments that an earlier run had more space for.
-	if links, _ := os.ReadDir(s.linkDir); len(links) > 0 && limits.Upload == model.MaxFile {
+	if cfg.KeepsFiles && limits.Upload == model.MaxFile {
 		isScratch := func(f storedFile) bool { return filepath.Ext(f.Name()) != "" } // peers and guests can leave those behind
 		s.quota = max(s.quota, totalSize(slices.DeleteFunc(s.list(), isScratch)))
 	}
@@ -183,9 +182,6 @@ func (s *Store) remove(name string) bool {
 	delete(s.verified, name)
 	delete(s.pinned, name)
 	s.mu.Unlock()
-	if s.linkDir != "" {
-		_ = os.Remove(filepath.Join(s.linkDir, name)) // most files have no link
-	}
 	return os.Remove(s.Path(name)) == nil
 }
 
@@ -298,33 +294,4 @@ func (s *Store) pinnedBytes() (total int64) {
 		total += size
 	}
 	return total
-}
-
-// Link maintains a hard link in Config.LinkDir for each stored file among the digests from keptFiles. Release 0.4.0
-// deletes the files that its history does not refer to, and the links restore them. On a file system without hard
-// links, only that protection is missing, so errors are ignored.
-func (s *Store) Link(keptFiles func() map[string]bool) {
-	if s.linkDir == "" {
-		return
-	}
-	s.accounting.Lock()
-	defer s.accounting.Unlock()
-	kept := keptFiles()
-	if len(kept) > 0 {
-		_, _ = s.ensureDir()
-		_ = disk.MkdirAll(s.linkDir, 0o700)
-	}
-	links, _ := os.ReadDir(s.linkDir)
-	for _, link := range links {
-		path := filepath.Join(s.linkDir, link.Name())
-		if kept[link.Name()] {
-			_ = os.Link(path, s.Path(link.Name()))
-			delete(kept, link.Name())
-		} else {
-			_ = os.Remove(path)
-		}
-	}
-	for sum := range kept {
-		_ = os.Link(s.Path(sum), filepath.Join(s.linkDir, sum))
-	}
 }

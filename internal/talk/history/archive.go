@@ -139,8 +139,8 @@ func (h *Store) dropArchived(matches func(*Entry) bool) {
 }
 
 // CopyToArchive schedules the recent messages that will be kept to be written to the archive's files already.
-// Release 0.4.0 would otherwise expire them if it ran on the same directory. CleanUp calls it, and so must the owner
-// before the last save.
+// That reveals a lost keep setting before they expire (see readKeep), and preserves them if the history file is
+// lost. CleanUp calls it, and so must the owner before the last save.
 func (h *Store) CopyToArchive(readers Readers) {
 	p := h.Policy()
 	for _, r := range h.rooms {

@@ -25,7 +25,7 @@ import (
 const archiveVersion = 1
 
 const (
-	// ArchiveDir is a subdirectory of the state directory, which release 0.4.0 and earlier ignore.
+	// ArchiveDir is the subdirectory of the state directory that contains the archive.
 	ArchiveDir = "archive"
 	// KeepFile is the file in ArchiveDir that stores the keep setting.
 	KeepFile = "keep.json"

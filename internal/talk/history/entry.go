@@ -27,7 +27,7 @@ type Entry struct {
 	// seats is both.
 	Outgoing bool `json:"outgoing,omitempty"`
 	Incoming bool `json:"incoming,omitempty"`
-	// Deletable means that a local seat wrote it with a release that supports deletion.
+	// Deletable means that a local seat wrote it. Messages that release 0.3.0 or earlier has stored lack it.
 	Deletable bool `json:"deletable,omitempty"`
 	// Matched means that this chat has seen the message of a deletion, and that the same key signed both.
 	Matched bool `json:"matched,omitempty"`

@@ -36,15 +36,14 @@ const (
 // contains only Version and KnowsArchive.
 type journalRecord struct {
 	Version int `json:"version,omitempty"`
-	// KnowsArchive is lost when release 0.4.0 or earlier rewrites the file, as it does for every deletion.
+	// KnowsArchive is missing from a file that release 0.4.0 or earlier has written, without updating the archive.
 	KnowsArchive bool `json:"archive,omitempty"`
 
 	Entry *Entry       `json:"entry,omitempty"` // adds an entry, or replaces the one with its ID
 	Room  string       `json:"room,omitempty"`  // the room that Drop or Read applies to
 	Drop  model.Digest `json:"drop,omitzero"`
 	Read  bool         `json:"read,omitempty"` // the host has read all earlier entries
-	// Deletion replaces Entry for a deletion, and comes with its own ID in Drop. Earlier releases then skip the
-	// line instead of reporting it as damaged.
+	// Deletion replaces Entry for a deletion, and comes with its own ID in Drop.
 	Deletion *Entry `json:"deletion,omitempty"`
 }
 

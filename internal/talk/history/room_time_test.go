@@ -45,7 +45,7 @@ func TestTimeOfARoom(t *testing.T) {
 	}
 }
 
-// Earlier releases gave every message the highest order once a room had reached it.
+// A stored history may have the highest order for every message after the first one that reached it.
 func TestAStoredRoomAtTheMaximumOrderIsRepaired(t *testing.T) {
 	f := newFixture(t)
 	r := f.Room(firstRoom)

@@ -208,20 +208,10 @@ func (h *Store) AdoptDuplicate(e *Entry) bool {
 	return true
 }
 
-// KeptFiles returns the digests of the attachments whose messages are in the archive's files.
-func (h *Store) KeptFiles() map[string]bool {
-	kept := map[string]bool{}
-	for sum := range h.archive.byFile {
-		kept[sum] = true
-	}
-	for _, r := range h.rooms {
-		for _, e := range r.entries {
-			if e.segment != nil && e.File != (model.File{}) {
-				kept[e.File.SHA256] = true
-			}
-		}
-	}
-	return kept
+// KeepsFiles reports whether a message in the archive's files has an attachment.
+func (h *Store) KeepsFiles() bool {
+	isKeptFile := func(e *Entry) bool { return e.segment != nil && e.File != (model.File{}) }
+	return slices.ContainsFunc(h.archive.segments, func(s *segment) bool { return slices.ContainsFunc(s.entries, isKeptFile) })
 }
 
 // Archived returns the archived entries of a room, sorted. The caller must not modify the slice, or use it after

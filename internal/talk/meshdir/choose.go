@@ -171,7 +171,7 @@ func (m *mesh) ambiguous(found []*Dir, exact string) error {
 func (m *mesh) describe(d *Dir) string {
 	switch {
 	case !d.isRecorded():
-		return " (from an earlier release, which did not record its keys)"
+		return " (its keys were not recorded)"
 	case d.record.List == "":
 		return ""
 	}

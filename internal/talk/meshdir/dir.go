@@ -21,7 +21,7 @@ const (
 	ProfileFile = "profile.json"
 	// IdentityFile is written once, when a chat first runs in a subdirectory.
 	IdentityFile = "identity"
-	// recordFile contains a record. Release 0.5.0 and earlier ignore it.
+	// recordFile contains a record. A directory of release 0.5.0 or earlier has none.
 	recordFile    = "mesh.json"
 	recordVersion = 1
 )

@@ -156,7 +156,7 @@ func (m *mesh) exactName() string {
 	return hash(texts...)
 }
 
-// usualName returns the name under which release 0.5.0 looks for the mesh. Its command and its package chat differ.
+// usualName returns the name under which release 0.5.0 has stored the mesh. Its command and its package chat differ.
 func (m *mesh) usualName(isEmbedded bool) string {
 	var parts []string
 	switch {

@@ -21,7 +21,7 @@ type File struct {
 	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
 	// Modified is the modification time in Unix milliseconds, or zero if it is unknown. The ID of the message
-	// does not cover it, because older chats drop it from the records that they relay.
+	// does not cover it.
 	Modified int64 `json:"modified,omitempty"`
 }
 
@@ -67,8 +67,7 @@ type Batch struct {
 
 // BatchCaption returns the text of a record in a batch, such as "3/30".
 //
-// A batch adds no field to a record, because older chats drop unknown fields when they store or relay it.
-// Instead, its records have this caption and share one Time. Both are covered by the ID.
+// A batch adds no field to a record. Instead, its records have this caption and share one Time. Both are covered by the ID.
 func BatchCaption(index, count int) string { return fmt.Sprintf("%d/%d", index+1, count) }
 
 // Batch returns the batch of a record, or zero if it is not part of one.

@@ -210,7 +210,7 @@ func ValidName(s string) string {
 }
 
 // IsFromDevice reports whether a host wrote the record on a linked device. Such a record has a Host but no
-// guest, which earlier releases show as an ordinary message of the host.
+// guest.
 func (r *Record) IsFromDevice() bool { return r.From.Guest == "" && r.Host != "" }
 
 // TextID identifies a text from one program in one room, however often it is repeated.

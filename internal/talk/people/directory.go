@@ -33,7 +33,7 @@ type Peer struct {
 	NodeName     string
 	Member       string   // the authenticated name of its key
 	Command      string   // the name of a short-lived zyre command that is not a person
-	Flags        []string // the optional features that it announces
+	Flags        []string // the features that it announces; only stored, because release 0.9.0 reads them
 	IsPersistent bool     // it is a chat that keeps its ID across restarts, so it becomes a contact
 
 	keyTag string // see model.Who

@@ -26,8 +26,6 @@ const (
 
 	// transientWait is how long a whisper waits for a chat without a persistent ID.
 	transientWait = time.Hour
-	// maxDeletionAge is the highest age that is reported for a deletion. Release 0.5.0 ignores those older than a year.
-	maxDeletionAge = 180 * 24 * time.Hour
 )
 
 // unsetClock is a time in 1990. Earlier ones come from a machine that did not know the date.
@@ -164,12 +162,4 @@ func Wait(kind Kind, isPersistent bool) time.Duration {
 		return Window
 	}
 	return transientWait
-}
-
-// ReportedAge returns the age with which an item is sent to a chat that fetches it.
-func ReportedAge(kind Kind, age time.Duration) time.Duration {
-	if kind == Deletion {
-		return min(age, maxDeletionAge)
-	}
-	return age
 }

@@ -124,11 +124,11 @@ func TestWhoIsToldOfAChangeOfPassphrase(t *testing.T) {
 		opt          talk.Options
 		isOldRelease bool
 	}{
-		"in the window":         {first: "old", old: "old", opt: talk.Options{IsChosen: true}},
-		"with a file":           {first: "old", old: "old"},
-		"with an older release": {first: "old", old: "old", isOldRelease: true},
-		"with Use again":        {first: "new", old: "old", opt: talk.Options{IsChosen: true}},
-		"from no encryption":    {opt: talk.Options{IsChosen: true}},
+		"in the window":        {first: "old", old: "old", opt: talk.Options{IsChosen: true}},
+		"with a file":          {first: "old", old: "old"},
+		"stored without ranks": {first: "old", old: "old", isOldRelease: true},
+		"with Use again":       {first: "new", old: "old", opt: talk.Options{IsChosen: true}},
+		"from no encryption":   {opt: talk.Options{IsChosen: true}},
 	} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()

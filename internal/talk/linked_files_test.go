@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -67,6 +68,21 @@ func TestLinkedFilesStayUntilTheyCanBeRestored(t *testing.T) {
 	d.must(os.Remove(d.path(filesDir)))
 	d.start(Options{})
 	d.wantRestored(sums)
+}
+
+func TestALinkThatCannotBeMovedIsNotRemoved(t *testing.T) {
+	t.Parallel()
+	d, sums := linkedDiary(t, "precious")
+	link := d.linkPath(sums["precious"])
+	stored := d.path(filesDir, sums["precious"])
+	// Not even root can move a directory over a symbolic link.
+	d.must(errors.Join(os.Remove(link), os.Mkdir(link, 0o700), os.Remove(stored)))
+	if err := os.Symlink("missing", stored); err != nil {
+		t.Skip(err)
+	}
+	d.start(Options{})
+	d.wantNotice("Some attachments may be unavailable")
+	check.Must(os.Stat(link))
 }
 
 func TestTheLinkedFilesOfAnEarlierHistoryAreRestored(t *testing.T) {

@@ -160,7 +160,7 @@ func (r *rolling) handler(m *service.Mesh, run *appRun, writes []appWrite) servi
 			if req.IsLocal {
 				to = m.Node().ID()
 			}
-			nested := appRequest{ID: req.ID + "n", Idempotent: req.Idempotent, Takes: time.Second / 2}
+			nested := appRequest{ID: req.ID + "n", Idempotent: req.Idempotent, Takes: nestedCall}
 			if err := nested.call(ctx, m, req.Callee, false, service.To(to)); err != nil {
 				return nil, err
 			}

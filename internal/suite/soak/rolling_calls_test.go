@@ -125,7 +125,7 @@ func (r *rolling) showLongestCalls() {
 	var calls sync.WaitGroup
 	for id := range r.runs.Range {
 		for _, p := range r.partsOf("endpoint") {
-			req := appRequest{ID: "longest", IsForAll: true, Takes: longestCall}
+			req := appRequest{ID: "longest", IsForAll: true, Takes: longestCall + nestedCall}
 			calls.Go(func() { check.NoError(r.t, req.call(r.t.Context(), r.caller, p.name, false, service.To(id.(zyre.ID)))) })
 		}
 	}

@@ -28,8 +28,11 @@ import (
 // rollingDeadline is the time that each server allows for Shutdown.
 const rollingDeadline = 4 * time.Second
 
-// longestCall limits the time of a handler, without its nested calls, unless it is one of the slow calls.
-const longestCall = 2 * time.Second
+// Except for the slow calls, a handler takes up to longestCall, and may then make a call that takes nestedCall.
+const (
+	longestCall = 2 * time.Second
+	nestedCall  = time.Second / 2
+)
 
 // rolling is a rolling restart of the servers of a random application.
 type rolling struct {

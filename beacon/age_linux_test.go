@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -14,7 +13,7 @@ func TestADatagramHasItsAge(t *testing.T) {
 	b := open(t, freePort(t), ear)
 	b.Send([]byte("now"))
 	p := ear.expect(t, "now")
-	if age := nodefx.DetailsOf(&p).Age; age <= 0 || age > waitTimeout {
+	if age := p.Age; age <= 0 || age > waitTimeout {
 		t.Errorf("the age is %v", age)
 	}
 }

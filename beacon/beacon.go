@@ -14,7 +14,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/preset"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -70,11 +69,9 @@ type Packet struct {
 	From netip.AddrPort
 	// Interface is the index of the interface where the datagram arrived.
 	Interface int
-
-	packetHooks
+	// Age is how long the datagram has waited in its socket. It is 0 if that is unknown.
+	Age time.Duration
 }
-
-type packetHooks = nodefx.DetailSlot
 
 // Handler receives datagrams and address changes. It is called from goroutines that all Beacons of
 // the process share, one call at a time per Beacon, possibly before Open has returned. It may call
@@ -112,11 +109,7 @@ type Beacon struct {
 	unknownIface uint64 // datagrams from unknown interfaces
 	logged       loglimit.Limiter[logEntry]
 	toLog        []logEntry
-
-	beaconHooks
 }
-
-type beaconHooks = nodefx.LinkCopySlot
 
 // Open starts to receive datagrams and to watch the interfaces. The error matches ErrPort or
 // ErrMulticast, or is a *SelectorError. Open succeeds even if the host has no network yet. The
@@ -154,12 +147,16 @@ func Open(cfg Config, h Handler) (*Beacon, error) {
 // Send broadcasts payload, which must be 1 to MaxPayload bytes long, on every path. It never
 // blocks, and does not retain payload. Report counts datagrams that could not be sent. After Close,
 // Send does nothing.
-func (b *Beacon) Send(payload []byte) {
+func (b *Beacon) Send(payload []byte) { b.send(payload, false) }
+
+// SendToLink is like Send, but always sends a copy to 255.255.255.255, which hosts with a different
+// netmask receive too. Send does that only now and then.
+func (b *Beacon) SendToLink(payload []byte) { b.send(payload, true) }
+
+func (b *Beacon) send(payload []byte, isCopyWanted bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	isCopyWanted := *nodefx.LinkCopyOf(b)
-	*nodefx.LinkCopyOf(b) = false
 	for _, r := range b.addrs {
 		if r.sender == nil {
 			continue

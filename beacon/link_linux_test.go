@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -167,7 +166,8 @@ func TestLinkOtherNetmask(t *testing.T) {
 	for i := range byte(33) {
 		switch i {
 		case 5:
-			*nodefx.LinkCopyOf(ours) = true
+			ours.SendToLink([]byte{i})
+			continue
 		case 8, 9, 10:
 			passTime(ours, 16*time.Second)
 		}

@@ -9,8 +9,6 @@ import (
 
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
-
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 const (
@@ -234,7 +232,7 @@ func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
 	}
 	p := Packet{Data: in.data[:n], From: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}
 	age, oob := cutAge(in.oob[:oobn], time.Now())
-	nodefx.DetailsOf(&p).Age = age
+	p.Age = age
 	p.Interface = in.arrival.index(oob, p.From.Addr().Is6())
 	return p, nil
 }

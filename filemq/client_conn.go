@@ -7,7 +7,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -53,7 +52,7 @@ func (ln *clientConn) finishDial(ctx context.Context) {
 		ln.conn = conn
 		c.work.Add(1)
 		if c.client.Options.LowPower {
-			tunnel.DelayKeepAlives(conn)
+			conn.DelayKeepAlives()
 		}
 		conn.Start(ln)
 		c.step(&engine.Up{Link: ln.link})

@@ -7,7 +7,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -36,7 +35,7 @@ func (s *Server) accept(conn *link.Conn) {
 	s.conns[ln.link] = ln
 	s.work.Add(1)
 	if s.server.Options.LowPower {
-		tunnel.DelayKeepAlives(conn)
+		conn.DelayKeepAlives()
 	}
 	conn.Start(ln)
 	s.step(&engine.Accepted{Link: ln.link, Remote: conn.Remote(), Key: conn.PeerKey()})

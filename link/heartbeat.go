@@ -1,6 +1,10 @@
 package link
 
-import "time"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+)
 
 // expectTraffic sets the deadline that follows from a PING, if nothing has come since. It
 // follows a Receive that may have taken any time, so the time begins with the read.
@@ -8,7 +12,7 @@ func (r *reader) expectTraffic() error {
 	if r.pingTTL == 0 {
 		return nil
 	}
-	return r.conn.netConn().SetReadDeadline(time.Now().Add(r.pingTTL))
+	return r.conn.netConn.SetReadDeadline(time.Now().Add(r.pingTTL))
 }
 
 // setTTL records how long the peer may be silent from now on, or 0 for no limit. RFC 37, "Connection
@@ -22,7 +26,7 @@ func (r *reader) setTTL(ttl time.Duration) error {
 	if ttl != 0 {
 		return nil // expectTraffic sets the deadline before the next read
 	}
-	return r.conn.netConn().SetReadDeadline(time.Time{})
+	return r.conn.netConn.SetReadDeadline(time.Time{})
 }
 
 // pongHandler is a Handler that sends PINGs. Pong must not keep context.
@@ -73,3 +77,10 @@ func (c *Conn) pong(context []byte) bool {
 	c.queue.outbox.pongs++
 	return true
 }
+
+// lateKeepAlive is longer than the time between two PINGs or FILEMQ heartbeats of a low-power node.
+const lateKeepAlive = 45 * time.Second
+
+// DelayKeepAlives makes c send TCP keep-alives only after 45 s of silence. It saves traffic for a
+// protocol whose own heartbeats detect a failure.
+func (c *Conn) DelayKeepAlives() { tunnel.SetKeepAliveIdle(c.netConn, lateKeepAlive) }

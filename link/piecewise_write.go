@@ -41,7 +41,7 @@ func (r *recentBytes) at(now time.Duration) int64 {
 // writeBlocking writes the beginning of v, and returns the number of bytes written. It blocks for about
 // timeout at most, unless the link has stalled and cannot be continued after a deadline.
 func (c *Conn) writeBlocking(v *net.Buffers, timeout time.Duration) (int64, error) {
-	if tunnel.HasExactWrites(c.netConn()) {
+	if tunnel.HasExactWrites(c.netConn) {
 		return c.writer.raw.wait(v, timeout)
 	}
 	if c.recentPieces == nil {
@@ -49,7 +49,7 @@ func (c *Conn) writeBlocking(v *net.Buffers, timeout time.Duration) (int64, erro
 	}
 	piece := min(max(c.recentPieces.at(time.Since(epoch))/pieceShare, minPiece), maxPiece)
 	*v = firstBytes(*v, int(piece))
-	n, err := v.WriteTo(tunnel.Socket(c.netConn()))
+	n, err := v.WriteTo(tunnel.Socket(c.netConn))
 	c.recentPieces.count += n
 	return n, err
 }

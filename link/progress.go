@@ -44,7 +44,7 @@ func (c *Conn) Moved() (in, out int64) {
 // Unconfirmed returns the number of written bytes that the peer's TCP has not acknowledged yet. It
 // returns 0 on systems other than Linux and macOS.
 func (c *Conn) Unconfirmed() (n int) {
-	if simulated, ok := tunnel.Socket(c.netConn()).(interface{ Unconfirmed() int }); ok && !tunnel.IsPortable {
+	if simulated, ok := tunnel.Socket(c.netConn).(interface{ Unconfirmed() int }); ok && !tunnel.IsPortable {
 		return simulated.Unconfirmed()
 	}
 	if c.descriptor != nil {

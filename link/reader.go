@@ -57,7 +57,7 @@ var readers = sync.Pool{New: func() any {
 func newReader(c *Conn) *reader {
 	r := readers.Get().(*reader)
 	r.conn = c
-	r.src.netConn = c.netConn()
+	r.src.netConn = c.netConn
 	r.src.descriptor = c.descriptor
 	r.dec.limits = c.limits.limits()
 	r.dec.boxes = c.boxes

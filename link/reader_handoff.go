@@ -117,7 +117,7 @@ func (c *Conn) ReleaseReader() bool {
 	c.mu.Lock()
 	interrupted := c.mu.readerRole.endAcquisition()
 	if interrupted {
-		_ = c.netConn().SetReadDeadline(time.Time{}) // fails if c is closed, as reading will
+		_ = c.netConn.SetReadDeadline(time.Time{}) // fails if c is closed, as reading will
 	}
 	c.mu.Unlock()
 	if r != nil {
@@ -133,7 +133,7 @@ func (c *Conn) InterruptRead() {
 	defer c.mu.Unlock()
 	if c.mu.readerRole.isAcquired {
 		c.mu.readerRole.isInterrupted = true
-		_ = c.netConn().SetReadDeadline(time.Unix(1, 0))
+		_ = c.netConn.SetReadDeadline(time.Unix(1, 0))
 	}
 }
 

@@ -152,7 +152,7 @@ func TestConcurrentReaderHandoff(t *testing.T) {
 					runtime.Gosched()
 					continue
 				}
-				back := time.AfterFunc(time.Duration(rand.IntN(300))*time.Microsecond, a.Recall)
+				back := time.AfterFunc(time.Duration(rand.IntN(300))*time.Microsecond, a.InterruptRead)
 				a.Read(func() {})
 				a.ReleaseReader()
 				back.Stop()

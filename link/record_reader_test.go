@@ -14,7 +14,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // recordPeer is the dialing end of a connection with records. The test writes its bytes.
@@ -274,7 +273,7 @@ func FuzzRecordStream(f *testing.F) {
 		after, _ := slices.BinarySearch(ends, intact+1)
 
 		got, limits := new(collector), Limits{}.withDefaults()
-		c := &Conn{connHolder: tunnel.Hold(&scriptedConn{wire: changed, rnd: rnd}), handler: got, limits: limits.ofFrames()}
+		c := &Conn{netConn: &scriptedConn{wire: changed, rnd: rnd}, handler: got, limits: limits.ofFrames()}
 		c.records = &recordLayer{Session: record.NewSession(record.AES256GCM, derive, true)}
 		r := newReader(c)
 		defer r.free()

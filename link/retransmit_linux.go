@@ -71,7 +71,7 @@ func followRoundTrip(fd int) {
 // minute without the address, and resumes as soon as the address returns. Stranded has an effect
 // only on Linux.
 func (c *Conn) Stranded(yes bool) {
-	raw := rawConn(c.netConn())
+	raw := rawConn(c.netConn)
 	if raw == nil {
 		return
 	}
@@ -91,7 +91,7 @@ func (c *Conn) Stranded(yes bool) {
 // takes. Linux otherwise aborts it after 15 minutes. The caller must detect a dead peer itself.
 // AllowStall has no effect on other systems.
 func (c *Conn) AllowStall() {
-	raw := rawConn(c.netConn())
+	raw := rawConn(c.netConn)
 	if raw == nil {
 		return
 	}

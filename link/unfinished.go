@@ -40,7 +40,7 @@ func NewBudget(limit int64) *Budget { return (*Budget)(budget.NewPool(limit)) }
 func (c *Conn) unfinishedShare() *budget.Share {
 	if c.reading.budgetShare == nil {
 		pool := (*budget.Pool)(c.budget)
-		c.reading.budgetShare = pool.NewShare(fairshare.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.netConn())), func() {
+		c.reading.budgetShare = pool.NewShare(fairshare.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.netConn)), func() {
 			c.abort(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, pool.Limit()))
 		})
 	}

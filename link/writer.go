@@ -39,7 +39,7 @@ var writers = sync.Pool{New: func() any { return new(writer) }}
 func (c *Conn) startWriting() {
 	c.hasWriter.Store(true)
 	c.writer = writers.Get().(*writer)
-	c.writer.raw.netConn = c.netConn()
+	c.writer.raw.netConn = c.netConn
 	c.writer.raw.descriptor = c.descriptor
 }
 
@@ -200,7 +200,7 @@ func (c *Conn) stopWriting() bool {
 // endStream signals the end of the stream to the peer. The reader detects when the peer closes its
 // side; without a reader, the connection closes immediately.
 func (c *Conn) endStream() {
-	half, ok := c.netConn().(interface{ CloseWrite() error })
+	half, ok := c.netConn.(interface{ CloseWrite() error })
 	c.mu.Lock()
 	started := c.handler != nil
 	c.mu.Unlock()

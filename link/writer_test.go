@@ -76,7 +76,7 @@ func TestBrokenConnectionIsReadToItsEnd(t *testing.T) {
 			t.Fatal("something is queued on a broken connection")
 		}
 		a.Queue([]byte("dropped"), nil)
-		go d.netConn().Write(encode(frames("last words")))
+		go d.netConn.Write(encode(frames("last words")))
 		sameMessage(t, r.message(t), "last words")
 		began := time.Now()
 		if err := r.end(t); err != broken {

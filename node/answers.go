@@ -1,7 +1,5 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/nodefx"
-
 // Applications that shout to each other fill every queue between them, however large. If they also answer the shouts
 // from their event loops, each loop ends up waiting for room that only the next one can make. So while an application
 // is behind with its events, its answers get room that shouts cannot take. That room only has to hold the answers to
@@ -19,7 +17,7 @@ const (
 // A peer that gets no shouts from this node has no part in such a cycle.
 func (e *Engine) admitAnswer(p *peer, c *WhisperTo, size int) bool {
 	b := p.mailbox
-	if !nodefx.DetailsOf(c).IsAnswer || !b.ledger.hasShouts || !p.acceptsMessages() {
+	if !c.IsAnswer || !b.ledger.hasShouts || !p.acceptsMessages() {
 		return false
 	}
 	limits := &e.cfg.Limits

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // beaconClock schedules this node's beacons. After a change, one is sent immediately and repeated
@@ -57,7 +56,7 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 		fx.Beacons = append(fx.Beacons, Beacon{Port: e.cfg.Port})
 		// Beacons come up to a sixteenth early, and those of low-power mode must all be able to answer.
 		if c.isAsked && now.Sub(c.answeredAt) >= LowPowerInterval*7/8 {
-			nodefx.Of(fx).AnswersRequest = true
+			fx.AnswersRequest = true
 			c.isAsked = false
 			c.answeredAt = now
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -34,8 +33,9 @@ type WhisperTo struct {
 	// Batch is the number of the application's messages that a layer has packed into Content.
 	// Event.Lost counts each of them.
 	Batch int
-
-	nodefx.DetailSlot
+	// IsAnswer means that the application's event queue is full, and that it has just received a shout of
+	// this peer which still allows an answer. Such a whisper may exceed the limits of the peer's queue.
+	IsAnswer bool
 }
 
 // ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine does
@@ -91,7 +91,7 @@ func (c *LeaveGroup) String() string { return "leave " + c.Group }
 
 func (c *WhisperTo) String() string {
 	var b strings.Builder
-	if nodefx.DetailsOf(c).IsAnswer {
+	if c.IsAnswer {
 		b.WriteString("answer ")
 	}
 	b.WriteString("whisper " + short(c.Peer))

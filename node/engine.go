@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -238,7 +237,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 			e.expandName(now, name, fx)
 		}
 	case *Woke:
-		e.slept(now, nodefx.DetailsOf(in).Age)
+		e.slept(now, in.Slept)
 		e.wokeFromSuspend(now, fx)
 	case *Revoked:
 		e.revoked(now, in, fx)

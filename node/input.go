@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -38,11 +37,8 @@ type Input interface {
 type Heard struct {
 	Beacon zre.Beacon
 	From   netip.Addr
-
-	inputHooks
+	Age    time.Duration // how long it has waited in its socket; 0 if that is unknown
 }
-
-type inputHooks = nodefx.DetailSlot
 
 // Up reports that the ZMTP handshake has completed on a link that the engine dialed.
 type Up struct {
@@ -58,8 +54,8 @@ type Up struct {
 	NoAcks    bool   // READY lacks the announcement of lossless sessions, so HELLO does not offer one
 	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
-
-	inputHooks
+	// Zone is the interface index that the application sees in place of the zone of Remote, unless it is 0.
+	Zone int
 }
 
 // Accepted reports a new connection from a peer to our inbox. Peer comes from its ZMTP identity,
@@ -161,7 +157,9 @@ type Tick struct{}
 type Revoked struct{ Key curve.Key }
 
 // Woke means that the machine was suspended: the wall clock and the monotonic clock disagree.
-type Woke struct{ inputHooks }
+type Woke struct {
+	Slept time.Duration // for how long; 0 if that is unknown
+}
 
 func (*Heard) input()     {}
 func (*Up) input()        {}
@@ -183,8 +181,8 @@ func (*Revoked) input()   {}
 
 func (i *Heard) String() string {
 	s := fmt.Sprintf("heard %s port %d from %s", short(i.Beacon.ID), i.Beacon.Port, i.From)
-	if i.age() > 0 {
-		s += " age " + i.age().String()
+	if i.Age > 0 {
+		s += " age " + i.Age.String()
 	}
 	if i.Beacon.Secure {
 		s += " key " + shortKey(i.Beacon.Key)
@@ -297,8 +295,8 @@ func (i *Found) String() string {
 
 func (*Tick) String() string { return "tick" }
 func (i *Woke) String() string {
-	if slept := nodefx.DetailsOf(i).Age; slept > 0 {
-		return "woke after " + slept.String()
+	if i.Slept > 0 {
+		return "woke after " + i.Slept.String()
 	}
 	return "woke"
 }

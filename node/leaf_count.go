@@ -12,14 +12,28 @@ import (
 // A leaf uses the number to spread its dials, and repeats it to the nodes that it dials. A new node thus
 // knows how many leaves to expect, even if it is the only node that is not a leaf.
 
+// LeafStatus describes how far the discovery of leaves, or by a leaf, has come.
+type LeafStatus struct {
+	Connected int // leaves that have a session with this node
+	Announced int // the most leaves that a peer has reported as connected to itself
+	// IsIncomplete is true while more peers are expected. On a leaf, it is AwaitsAnswers once a peer has entered
+	// whose beacons are prompt, and AwaitsBeacons until then. For any other node, leaves are still arriving.
+	IsIncomplete bool
+	// AwaitsAnswers is true until the nodes that answer a new leaf's requests for beacons have had time to do so.
+	AwaitsAnswers bool
+	// AwaitsBeacons is true until a new leaf has also listened for a whole beacon interval. Third-party
+	// implementations do not answer requests.
+	AwaitsBeacons bool
+}
+
 // status reports how far the discovery of leaves, or by a leaf, has come.
-func (l *leafState) status(now mono.Time, peers []*peer) leaves.Status {
+func (l *leafState) status(now mono.Time, peers []*peer) LeafStatus {
 	if l.cfg.Leaf {
-		s := leaves.Status{AwaitsAnswers: l.cfg.Beacon && now < l.answeredAt, AwaitsBeacons: l.cfg.Beacon && now < l.settledAt}
+		s := LeafStatus{AwaitsAnswers: l.cfg.Beacon && now < l.answeredAt, AwaitsBeacons: l.cfg.Beacon && now < l.settledAt}
 		s.IsIncomplete = s.AwaitsAnswers || s.AwaitsBeacons && !slices.ContainsFunc(peers, (*peer).isPromptGateway)
 		return s
 	}
-	return leaves.Status{Connected: l.connected, Announced: announcedLeaves(peers), IsIncomplete: l.arrivals.Expected(now) > 0}
+	return LeafStatus{Connected: l.connected, Announced: announcedLeaves(peers), IsIncomplete: l.arrivals.Expected(now) > 0}
 }
 
 // announcedLeaves returns the highest number that a peer has announced, other than a leaf.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 )
 
 func TestALeafListensForOneBeaconInterval(t *testing.T) {
@@ -31,7 +29,7 @@ func TestANodeWaitsForAnnouncedLeaves(t *testing.T) {
 	s.play(t, `start
 		1s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway X-ZYRE-LEAVES=3
 		1s meet-paths A0000000 in4 endpoint tcp://10.0.0.2:5000 groups [] status 0 name leaf X-ZYRE-LEAF=1`)
-	if got, want := s.e.Leaves(s.now), (leaves.Status{Connected: 1, Announced: 3, IsIncomplete: true}); got != want {
+	if got, want := s.e.Leaves(s.now), (LeafStatus{Connected: 1, Announced: 3, IsIncomplete: true}); got != want {
 		t.Errorf("after the first leaf, the status is %+v, want %+v", got, want)
 	}
 	s.outputOf(t, "run 4s")

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // The intervals and timeouts of Config.LowPower. Peers do not need the same setting.
@@ -65,8 +64,7 @@ func (e *Engine) delayKeepAlives(p *peer, fx *Effects) {
 	}
 	if l := e.links.inbound[p.recv.link]; l != nil && !l.isPinged {
 		l.isPinged = true
-		effects := nodefx.Of(fx)
-		effects.PingedLinks = append(effects.PingedLinks, uint64(p.recv.link))
+		fx.PingedLinks = append(fx.PingedLinks, p.recv.link)
 	}
 }
 

@@ -28,7 +28,7 @@ type mailbox struct {
 	path             Path           // how it was established
 	relay            zre.ID         // the node that forwards it; zero unless path is Relayed
 	remote           netip.AddrPort // the peer's inbox, or a synthetic address if path is Relayed
-	shownZone        int            // see nodefx.Details.Zone
+	shownZone        int            // see Up.Zone
 	local            netip.Addr     // this node's address
 	localWasOurs     bool           // local has been in localHost.addrs, so its absence means that we have lost it
 	acceptsPreambles bool           // the peer's inbox supports reverse connections and relays

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // While a process is paused, its socket collects beacons, and connections overtake them when it continues. An old
@@ -27,7 +26,7 @@ type oldBeacons struct {
 
 // refuteGoodbye is called for each of the peer's ordinary beacons. A recent one shows that it is running.
 func (o *oldBeacons) refuteGoodbye(in *Heard) {
-	o.saidGoodbye = o.saidGoodbye && in.age() >= oldBeaconAge
+	o.saidGoodbye = o.saidGoodbye && in.Age >= oldBeaconAge
 }
 
 // forgetOldBeacons is called when p has answered, or its session has ended.
@@ -46,14 +45,14 @@ func (e *Engine) releaseSuccessor(now mono.Time, p *peer) {
 
 // receivedBeacon handles a beacon from the driver.
 func (e *Engine) receivedBeacon(now mono.Time, in *Heard, fx *Effects) {
-	if in.age() == 0 && now.Sub(e.lastStall.endedAt) < backlogTime {
+	if in.Age == 0 && now.Sub(e.lastStall.endedAt) < backlogTime {
 		in = new(*in)
-		nodefx.DetailsOf(in).Age = e.lastStall.length
+		in.Age = e.lastStall.length
 	}
 	id := in.Beacon.ID
 	isUnknown := !id.IsZero() && id != e.cfg.ID && e.peers.get(id) == nil
 	switch {
-	case in.age() < staleBeaconAge:
+	case in.Age < staleBeaconAge:
 		e.releaseStale(now, fx) // the backlog has ended
 	case isUnknown && in.Beacon.Secure == e.cfg.secure():
 		e.stale.add(now, in, &e.ticks)
@@ -62,8 +61,6 @@ func (e *Engine) receivedBeacon(now mono.Time, in *Heard, fx *Effects) {
 	e.heardOrDefer(now, in, fx)
 }
 
-func (i *Heard) age() time.Duration { return nodefx.DetailsOf(i).Age }
-
 // hasShownID reports whether p has identified itself on a connection, and may consider its session open.
 func (p *peer) hasShownID() bool {
 	return p.recv.helloReceived || (p.canSend() && p.profile.isGoZyre)
@@ -71,7 +68,7 @@ func (p *peer) hasShownID() bool {
 
 // doubtsGoodbye reports whether p's leaving beacon needs confirmation, and requests it.
 func (e *Engine) doubtsGoodbye(now mono.Time, p *peer, in *Heard) bool {
-	if in.age() < oldBeaconAge || !p.hasShownID() || p.departure.closedInbound {
+	if in.Age < oldBeaconAge || !p.hasShownID() || p.departure.closedInbound {
 		return false
 	}
 	p.departure.old.saidGoodbye = true
@@ -83,7 +80,7 @@ func (e *Engine) doubtsGoodbye(now mono.Time, p *peer, in *Heard) bool {
 // requests it. In a secure mesh, beacons evict nobody.
 func (e *Engine) doubtsSuccessor(now mono.Time, in *Heard, addr netip.AddrPort) bool {
 	id := in.Beacon.ID
-	if in.age() < oldBeaconAge || e.cfg.secure() || e.ports.free(addr.Port(), id) {
+	if in.Age < oldBeaconAge || e.cfg.secure() || e.ports.free(addr.Port(), id) {
 		return false
 	}
 	i := slices.IndexFunc(e.peers.sorted, func(q *peer) bool {
@@ -100,7 +97,7 @@ func (e *Engine) doubtsSuccessor(now mono.Time, in *Heard, addr netip.AddrPort) 
 // doubtsRestart reports whether p's beacon needs confirmation because it has another port, and requests it. A new
 // address with the same port is checked too, but its beacon cannot harm the session.
 func (e *Engine) doubtsRestart(now mono.Time, p *peer, in *Heard, addr netip.AddrPort, fx *Effects) bool {
-	if in.age() < oldBeaconAge || addr.Port() == 0 || !p.isConnected() || p.isIndirect() {
+	if in.Age < oldBeaconAge || addr.Port() == 0 || !p.isConnected() || p.isIndirect() {
 		return false
 	}
 	hasOtherPort := p.usesOtherPort(addr.Port())

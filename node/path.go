@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
@@ -71,7 +70,7 @@ func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
 	b.acceptsPreambles = in.Preambles && !in.Peer.IsZero()
 	b.acceptsAcks = !in.NoAcks
-	b.shownZone = nodefx.DetailsOf(in).Zone
+	b.shownZone = in.Zone
 	switch {
 	case b.path == Reverse: // the preamble has named the peer's inbox
 	case !in.Relay.IsZero():

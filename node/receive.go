@@ -7,7 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -131,7 +130,7 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 func (p *peer) recordAlive(now mono.Time, cfg *Config, fx *Effects) {
 	if p.liveness.state != StateReady {
 		p.liveness.state = StateReady
-		nodefx.Of(fx).HasRecovered = true
+		fx.HasRecovered = true
 	}
 	p.recordHeard(now, cfg)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -49,7 +48,7 @@ func (s *script) parseInput(l *enginetest.Line) Input {
 		h := &Heard{Beacon: zre.Beacon{ID: s.parseID(l), Port: uint16(l.After("port").Number())}}
 		h.From = netip.MustParseAddr(l.After("from").Word())
 		if l.Accept("age") {
-			nodefx.DetailsOf(h).Age = l.Duration()
+			h.Age = l.Duration()
 		}
 		h.Beacon.Key = optionalKey(l)
 		h.Beacon.Secure = h.Beacon.Key != [32]byte{}
@@ -235,7 +234,7 @@ func (s *script) parseCommand(l *enginetest.Line) Command {
 		return &WhisperTo{Peer: s.parseID(l), Content: parseFrames(l)}
 	case "answer":
 		c := &WhisperTo{Peer: s.parseID(l.After("whisper")), Content: parseFrames(l)}
-		nodefx.DetailsOf(c).IsAnswer = true
+		c.IsAnswer = true
 		return c
 	case "shout":
 		return &ShoutTo{Group: l.Text(), Content: parseFrames(l)}
@@ -254,7 +253,7 @@ func (s *script) parseCommand(l *enginetest.Line) Command {
 func parseWoke(l *enginetest.Line) *Woke {
 	w := &Woke{}
 	if l.Accept("after") {
-		nodefx.DetailsOf(w).Age = l.Duration()
+		w.Slept = l.Duration()
 	}
 	return w
 }

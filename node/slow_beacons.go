@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // A leaf finds nodes only by their beacons. So that a long Config.Interval does not delay that, the leaf
@@ -83,7 +82,7 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 		s.endsAt = s.endsAt.Min(now.Add(searchTail))
 	}
 	if now >= s.requestAt {
-		nodefx.Of(fx).RequestsBeacons = true
+		fx.RequestsBeacons = true
 		s.noteRequest(now)
 	}
 	e.ticks.wake(s.requestAt)

@@ -5,9 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -50,10 +48,10 @@ func (d *broadcastDomain) run(length time.Duration, forged int) (requests, beaco
 			if d.now >= e.Next() {
 				e.Step(d.now, &Tick{}, &fx)
 			}
-			if nodefx.Of(&fx).RequestsBeacons {
+			if fx.RequestsBeacons {
 				d.inFlight++
 			}
-			if nodefx.Of(&fx).AnswersRequest {
+			if fx.AnswersRequest {
 				d.answers++
 			}
 			beacons += len(fx.Beacons)
@@ -138,7 +136,7 @@ func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
 		for s.e.Next() < mono.Time(10*time.Second) {
 			s.e.Step(s.e.Next(), &Tick{}, &fx)
 		}
-		if got := nodefx.Of(&fx).PingedLinks; len(got) != c.want {
+		if got := fx.PingedLinks; len(got) != c.want {
 			t.Errorf("%+v: got the links %v", c, got)
 		}
 	}
@@ -148,14 +146,14 @@ func TestALeafWithSlowBeaconsListensUntilAGatewayAnswers(t *testing.T) {
 	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, Interval: 30 * time.Second}}
 	for _, step := range []struct {
 		line string
-		want leaves.Status
+		want LeafStatus
 	}{
-		{"start", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
-		{"run 2.8s", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
-		{"run 2.9s", leaves.Status{IsIncomplete: true, AwaitsBeacons: true}},
-		{"3s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway", leaves.Status{IsIncomplete: true, AwaitsBeacons: true}},
-		{"5s heard E0000000 port 5000 from 10.0.0.9", leaves.Status{AwaitsBeacons: true}},
-		{"run 30.3s", leaves.Status{}},
+		{"start", LeafStatus{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
+		{"run 2.8s", LeafStatus{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
+		{"run 2.9s", LeafStatus{IsIncomplete: true, AwaitsBeacons: true}},
+		{"3s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway", LeafStatus{IsIncomplete: true, AwaitsBeacons: true}},
+		{"5s heard E0000000 port 5000 from 10.0.0.9", LeafStatus{AwaitsBeacons: true}},
+		{"run 30.3s", LeafStatus{}},
 	} {
 		s.outputOf(t, step.line)
 		if got := s.e.Leaves(s.now); got != step.want {

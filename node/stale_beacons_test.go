@@ -6,14 +6,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // aged returns h with an age.
 func aged(h *Heard, age time.Duration) *Heard {
-	nodefx.DetailsOf(h).Age = age
+	h.Age = age
 	return h
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -39,7 +38,7 @@ func (e *Engine) reasonForNewSession(now mono.Time, p *peer, h *zre.Hello, fx *E
 	if !hasJustWoken || p.restarted(h) {
 		return ReasonReplaced
 	}
-	nodefx.Of(fx).HasOverslept = true
+	fx.HasOverslept = true
 	return ReasonExpired
 }
 

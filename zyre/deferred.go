@@ -4,7 +4,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -144,9 +143,7 @@ func (n *Node) sendBeacons() {
 	n.mu.Lock()
 	ports := n.mu.queuedBeacons
 	n.mu.queuedBeacons = nil
-	if copier, ok := n.beacon.socket.(nodefx.LinkCopier); ok {
-		*nodefx.LinkCopyOf(copier) = n.mu.wantsLinkCopy
-	}
+	wantsLinkCopy := n.mu.wantsLinkCopy
 	n.mu.wantsLinkCopy = false
 	n.mu.Unlock()
 	b := zre.Beacon{ID: n.id}
@@ -158,8 +155,12 @@ func (n *Node) sendBeacons() {
 		b = zre.Beacon{} // A leaf sends only requests, which identify nobody.
 	}
 	var buf [54]byte
-	for _, port := range ports {
+	for i, port := range ports {
 		b.Port = port
-		n.beacon.socket.Send(b.Append(buf[:0]))
+		if i == 0 && wantsLinkCopy {
+			n.beacon.socket.SendToLink(b.Append(buf[:0]))
+		} else {
+			n.beacon.socket.Send(b.Append(buf[:0]))
+		}
 	}
 }

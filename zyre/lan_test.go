@@ -215,6 +215,8 @@ type memRadio struct {
 	closed bool // guarded by lan.mu
 }
 
+func (r *memRadio) SendToLink(payload []byte) { r.Send(payload) }
+
 func (r *memRadio) Send(payload []byte) {
 	l := r.host.lan
 	l.mu.Lock()

@@ -3,7 +3,7 @@ package zyre
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/node"
 )
 
 // checkLeaf rejects the settings that need connections to all other nodes.
@@ -27,7 +27,7 @@ func (s *settings) checkLeaf(cfg *Config) error {
 }
 
 // leafStatus implements hooks.Node.Leaves.
-func (n *Node) leafStatus() leaves.Status {
+func (n *Node) leafStatus() node.LeafStatus {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.mu.engine.Leaves(n.clock.now())

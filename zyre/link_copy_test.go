@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -15,7 +14,6 @@ import (
 type copyingHost struct {
 	transport
 	broadcaster
-	nodefx.LinkCopySlot
 	sent, copies atomic.Int32
 }
 
@@ -24,10 +22,12 @@ func (h *copyingHost) broadcast(cfg beacon.Config, handler beacon.Handler) (_ br
 	return h, err
 }
 
+func (h *copyingHost) SendToLink(payload []byte) {
+	h.copies.Add(1)
+	h.Send(payload)
+}
+
 func (h *copyingHost) Send(payload []byte) {
-	if *nodefx.LinkCopyOf(h) {
-		h.copies.Add(1)
-	}
 	h.sent.Add(1)
 	h.broadcaster.Send(payload)
 }

@@ -107,6 +107,9 @@ func (b *networkBeacon) watchAddrs(ctx context.Context) {
 	}
 }
 
+// SendToLink is the same as Send, which uses only the limited broadcast address.
+func (b *networkBeacon) SendToLink(payload []byte) { b.Send(payload) }
+
 func (b *networkBeacon) Send(payload []byte) {
 	if b.conn == nil {
 		return

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -20,7 +19,7 @@ func TestOldBeaconsEndNoSession(t *testing.T) {
 		at := bob.inbox.(*memInbox).at
 		for _, b := range []zre.Beacon{{ID: bob.ID()}, {ID: ID{1}, Port: at.Port()}} {
 			p := beacon.Packet{Data: b.Append(nil), From: at}
-			nodefx.DetailsOf(&p).Age = time.Minute
+			p.Age = time.Minute
 			beaconHandler{alice}.Heard(p)
 			<-time.After(time.Minute)
 			check.Equal(t, "events", alice.Stats().Events, 0)

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -64,15 +63,14 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
 		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
-		isAnswer := n.events.IsFull() && !n.isLayer(n.mu.scratch.frames) && n.events.HasUnanswered(peer)
-		nodefx.DetailsOf(&n.mu.scratch.whisper).IsAnswer = isAnswer
+		n.mu.scratch.whisper.IsAnswer = n.events.IsFull() && !n.isLayer(n.mu.scratch.frames) && n.events.HasUnanswered(peer)
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false
 		if errors.Is(err, ErrSlowPeer) && n.answersEndedSession(&n.mu.scratch.whisper) {
 			return ErrUnknownPeer
 		}
-		if err == nil && isAnswer {
+		if err == nil && n.mu.scratch.whisper.IsAnswer {
 			n.events.NoteAnswer(peer)
 		}
 		if err == nil && n.mu.observers.wantMessages {

@@ -32,6 +32,7 @@ type listener interface {
 // broadcaster sends beacons and watches the interfaces.
 type broadcaster interface {
 	Send(payload []byte)
+	SendToLink(payload []byte)
 	Own() []netip.Prefix
 	Serves(local netip.Addr) bool
 	Report() beacon.Report

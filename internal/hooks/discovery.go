@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -65,7 +65,7 @@ func (p *Pending) seemsSwitchedOff() bool {
 func (n *Node) Evidence() peerwait.Evidence { return n.EvidenceWith(n.Leaves()) }
 
 // EvidenceWith is like Evidence for a caller that has adjusted the result of Leaves.
-func (n *Node) EvidenceWith(status leaves.Status) peerwait.Evidence {
+func (n *Node) EvidenceWith(status node.LeafStatus) peerwait.Evidence {
 	evidence := peerwait.None
 	if status.IsIncomplete {
 		evidence = peerwait.Possible

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -21,7 +21,7 @@ func TestOnlyASilentAddressStopsCountingAsConnecting(t *testing.T) {
 		"a handshake":       {Pending{Kind: PendingHandshake, Silence: time.Hour}, peerwait.Connecting},
 	} {
 		node := Node{
-			Leaves:    func() leaves.Status { return leaves.Status{} },
+			Leaves:    func() node.LeafStatus { return node.LeafStatus{} },
 			Discovery: func(bool) Discovery { return Discovery{Pending: []Pending{test.pending}} },
 		}
 		if got := node.Evidence(); got != test.want {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/node"
@@ -34,7 +33,7 @@ type Node struct {
 	// IsLeaf is Config.Leaf.
 	IsLeaf bool
 	// Leaves reports how far the discovery of leaves, or by a leaf, has come.
-	Leaves func() leaves.Status
+	Leaves func() node.LeafStatus
 	// IsLowPower is Config.LowPower.
 	IsLowPower bool
 	// Changed returns a channel that is closed at the next change of the peers, the policy, or the node's own

@@ -3,8 +3,8 @@ package fanout
 import (
 	"math"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -30,7 +30,7 @@ func (f firstOwed[K]) of(key K) serial {
 type view struct {
 	hooks.Origins
 	pending []hooks.Pending
-	leaves  leaves.Status
+	leaves  node.LeafStatus
 }
 
 func viewOf(node *zyre.Node) view {

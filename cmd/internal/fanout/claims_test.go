@@ -3,9 +3,9 @@ package fanout
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -52,9 +52,9 @@ func TestWhatWasPendingLeadsToOthersOnceItHasAnswered(t *testing.T) {
 	bob, slow := zyre.ID{1}, zyre.ID{2}
 	hub := view{pending: pending{{Kind: hooks.PendingHub, Address: "hub"}}}
 	seed := view{pending: pending{{Kind: hooks.PendingSeed, Address: "seed"}}}
-	node := view{pending: pending{{ID: slow}}}
+	dialed := view{pending: pending{{ID: slow}}}
 	entered := func(as hooks.Origin, announced int) view {
-		return view{Origins: hooks.Origins{Peers: origins{slow: as}}, leaves: leaves.Status{Announced: announced}}
+		return view{Origins: hooks.Origins{Peers: origins{slow: as}}, leaves: node.LeafStatus{Announced: announced}}
 	}
 	relay := entered(hooks.Origin{IsRelay: true}, 0)
 	gateway := entered(hooks.Origin{}, 1)
@@ -66,13 +66,13 @@ func TestWhatWasPendingLeadsToOthersOnceItHasAnswered(t *testing.T) {
 		"silent hub":           {claimsOf(hub, hub), never, never},
 		"hub":                  {claimsOf(hub, view{}), 1, never},
 		"seed":                 {claimsOf(seed, view{}), 1, never},
-		"silent node":          {claimsOf(node, node), never, never},
-		"ordinary node":        {claimsOf(node, entered(hooks.Origin{}, 0)), never, never},
-		"leaf":                 {claimsOf(node, entered(hooks.Origin{IsLeaf: true}, 1)), never, never},
-		"relay":                {claimsOf(node, relay), 1, never},
-		"gateway":              {claimsOf(node, gateway), never, 1},
+		"silent node":          {claimsOf(dialed, dialed), never, never},
+		"ordinary node":        {claimsOf(dialed, entered(hooks.Origin{}, 0)), never, never},
+		"leaf":                 {claimsOf(dialed, entered(hooks.Origin{IsLeaf: true}, 1)), never, never},
+		"relay":                {claimsOf(dialed, relay), 1, never},
+		"gateway":              {claimsOf(dialed, gateway), never, 1},
 		"connected relay":      {claimsOf(relay, relay), never, never},
-		"arriving leaves":      {claimsOf(view{leaves: leaves.Status{IsIncomplete: true}}), never, 1},
+		"arriving leaves":      {claimsOf(view{leaves: node.LeafStatus{IsIncomplete: true}}), never, 1},
 		"new gateway":          {claimsOf(view{}, gateway), never, never},
 		"gateway behind a hub": {claimsOf(hub, entered(hooks.Origin{IsIntroduced: true}, 1)), 1, 1},
 		"connected before":     {claimsOf(withBob, view{}), never, never},

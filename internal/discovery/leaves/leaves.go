@@ -6,8 +6,6 @@ package leaves
 import (
 	"strconv"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/leaves"
 )
 
 // Hint returns a suffix for an error about a node that was not found. It is empty unless isLeaf is true.
@@ -51,6 +49,3 @@ func ParseCount(text string) int {
 	}
 	return int(count)
 }
-
-// Status describes how far a node's discovery has come.
-type Status = leaves.Status

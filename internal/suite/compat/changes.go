@@ -18,4 +18,6 @@ type change struct {
 }
 
 // changes lists the promised names that were removed or changed since the last release. A release empties it.
-var changes []change
+var changes = []change{
+	{GoNames, []string{"(Conn).Put"}, "The deprecated names of `link` and `node` are gone"},
+}

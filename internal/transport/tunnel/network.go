@@ -94,6 +94,15 @@ type keepAliveSetter interface {
 	SetKeepAliveConfig(net.KeepAliveConfig) error
 }
 
+// SetKeepAliveIdle sets the silence after which nc sends TCP keep-alives, if its socket supports them.
+func SetKeepAliveIdle(nc net.Conn, idle time.Duration) {
+	const unchanged = -1
+	if socket, ok := Socket(nc).(keepAliveSetter); ok {
+		config := net.KeepAliveConfig{Enable: true, Idle: idle, Interval: unchanged, Count: unchanged}
+		_ = socket.SetKeepAliveConfig(config) // the connection works without it
+	}
+}
+
 // ListenTCP listens at address, on base or, if that is nil, the operating system.
 func ListenTCP(base virtual.Network, address string) (net.Listener, error) {
 	if base != nil {

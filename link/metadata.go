@@ -23,8 +23,8 @@ const (
 	socketProperty   = "Socket-Type"
 	identityProperty = "Identity"
 
-	// acksProperty accompanies divertProperty. It tells a go-zyre node that it may offer a lossless
-	// session in its HELLO. Earlier releases would show that header to their applications.
+	// acksProperty accompanies divertProperty. A node refuses an inbox that announces an identity
+	// without it, and a node of 0.9.0 needs it to offer a lossless session.
 	acksProperty = "X-Zyre-Acks"
 	leafProperty = "X-Zyre-Leaf"
 )

@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -10,8 +9,7 @@ import (
 
 // A sender learns what has arrived from a PING-OK, from the peer's HELLO, and from the acknowledgments in
 // this file. These are sent on the receiver's own mailbox, in order with its PING-OKs: after a resume, and
-// before GOODBYE. Lossless sessions add the reports in ack_report.go. Other sessions also use these
-// acknowledgments while a long message arrives or reading is paused.
+// before GOODBYE. Lossless sessions add the reports in ack_report.go.
 
 // ackFormat is the text of an acknowledgment: the sender's mailbox that it refers to, the PINGs that
 // arrived from that mailbox, and the whispers and shouts that arrived in the whole session.
@@ -47,9 +45,6 @@ func (p *peer) handleAck(now mono.Time, text string, cfg *Config) {
 	b.awaitsResumeAck = false
 	p.pings.mayBeStale = false
 	p.acknowledged(now, received, cfg)
-	if strings.HasSuffix(text, progressSuffix) {
-		b.progressReportedAt = now
-	}
 	// The PING-OKs may have been lost with p's previous mailbox, so PINGs that arrived count as answered.
 	pingsInFlight := max(0, b.pingsSent-pingsReceived)
 	if pingsInFlight < p.pings.unanswered {

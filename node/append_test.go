@@ -16,8 +16,9 @@ func TestAppendedHasOnlyTheKeptMessagesOfTheLastCall(t *testing.T) {
 	s := newScript()
 	s.play(t, `manual-writes
 		start
-		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0
-		20ms meet B0000000 in4 endpoint tcp://10.0.0.3:5000 groups [] status 0 name bob`)
+		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1
+		20ms meet B0000000 in4 endpoint tcp://10.0.0.3:5000 groups [] status 0 name bob
+		30ms whisper A0000000 "starts the timer for an acknowledgment"`)
 	for name, accepts := range map[string]func(zre.ID) bool{
 		"Append": func(to zre.ID) bool {
 			_, _, ok := s.e.Append(to, content, len(content[0]))

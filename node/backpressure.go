@@ -17,7 +17,7 @@ import (
 // readingReportInterval is the minimum time between two reports on one connection.
 const readingReportInterval = 200 * time.Millisecond
 
-// readingText is the report. Older releases ignore it.
+// readingText is the report.
 const readingText = "reading"
 
 // consumed notifies the peer behind a paused link that the application is still receiving events.
@@ -33,7 +33,7 @@ func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
 		l.report(readingText, fx)
 	}
 	if !p.isLossless() {
-		e.acknowledgeProgress(now, p, fx) // for peers that do not understand the report
+		e.acknowledgeProgress(now, p, fx) // third-party peers do not understand the report
 	}
 }
 

@@ -119,7 +119,11 @@ func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) b
 	if !e.lacksCredit(p, content) {
 		return false
 	}
+	isFirst := p.mailbox.credit.refusedAt == mono.Never
 	p.mailbox.credit.refusedAt = p.mailbox.credit.refusedAt.Min(now)
+	if isFirst && p.profile.isGoZyre && p.awaitsOnlyCredit() {
+		e.ticks.markActive(p, p.pingDue(e.timing()))
+	}
 	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
 	return true
 }

@@ -15,7 +15,7 @@ func withoutCredit(t *testing.T) (*script, zre.ID) {
 	s := newScript()
 	s.play(t, `manual-writes
 		start
-		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0
+		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1
 		1s read out1 | LEADER seq 0 group X-ZYRE-SESSION node credit,0,0`)
 	return s, zre.ID{0xA0}
 }

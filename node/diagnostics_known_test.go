@@ -9,7 +9,7 @@ import (
 func TestKnownReportsRelaysSourcesAndErrors(t *testing.T) {
 	s := newScript()
 	s.play(t, `start
-		10ms meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name relay X-ZYRE-SESSION=e1,1,0,0
+		10ms meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name relay X-ZYRE-SESSION=e1,1,0,0 X-ZYRE-ACKS=1
 		20ms read in2 | LEADER seq 2 group X-ZYRE-PATHS node peer A0000000000000000000000000000000 - tcp://10.0.0.2:5000`)
 	s.e.Step(s.now, &Lost{Link: 3, Why: "EOF", Err: io.EOF}, &s.fx)
 	known := s.e.Known()

@@ -9,16 +9,23 @@ import (
 )
 
 // An effect that survived Reset would be performed twice.
-func TestResetEmptiesEveryListOfEffects(t *testing.T) {
+func TestResetEmptiesEveryEffect(t *testing.T) {
 	var fx Effects
-	lists := reflect.ValueOf(&fx).Elem()
-	for field, list := range lists.Fields() {
-		if field.IsExported() {
-			list.Set(reflect.MakeSlice(field.Type, 1, 1))
+	for field, value := range reflect.ValueOf(&fx).Elem().Fields() {
+		var isKept bool
+		switch {
+		case !field.IsExported():
+		case value.Kind() == reflect.Bool:
+			value.SetBool(true)
 			fx.Reset()
-			if list.Len() != 0 {
-				t.Errorf("Reset keeps %s", field.Name)
-			}
+			isKept = value.Bool()
+		default:
+			value.Set(reflect.MakeSlice(field.Type, 1, 1))
+			fx.Reset()
+			isKept = value.Len() != 0
+		}
+		if isKept {
+			t.Errorf("Reset keeps %s", field.Name)
 		}
 	}
 }
@@ -45,7 +52,7 @@ func TestResetReleasesMessagesAndLargeBuffers(t *testing.T) {
 func TestResetReleasesAndReusesEncodedMessages(t *testing.T) {
 	s := newScript()
 	s.play(t, `start
-		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0`)
+		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1`)
 	var fx Effects
 	var wires [2]*backlog.Wire
 	for i := range wires {

@@ -126,7 +126,7 @@ func New(cfg Config) (*Engine, error) {
 	}
 	e.hellos.featureHeaders = e.hellos.chooseFeatureHeaders()
 	if err := e.hellos.check(); err != nil {
-		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
+		own := len(e.cfg.Headers) - given + 2 // and sessionHeader and acksHeader
 		return nil, fmt.Errorf("%w: the node's name, groups or headers are too large (this library adds %d headers of its own): %w", ErrTooLarge, own, err)
 	}
 	if err := checkPeriods(&cfg); err != nil {

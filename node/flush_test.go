@@ -11,7 +11,7 @@ func TestAFlushThatTimesOutCountsLossesAndDecidesMarks(t *testing.T) {
 	s := newScript()
 	s.play(t, `config slowpeer 1s
 		start
-		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0
+		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1
 		1s whisper A0000000 "one"
 		1s mark
 		1s stop flush

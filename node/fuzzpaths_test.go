@@ -65,8 +65,6 @@ func (o *observer) checkPaths() error {
 			return fmt.Errorf("%s has the path %s and the relay %s", short(p.id), path, short(relay))
 		case h.candidate != nil && (!p.visible() || !e.links.isLive(h.candidate)):
 			return fmt.Errorf("%s has a probe without a session or a link", short(p.id))
-		case p.session == sessionChangingPaths && (h.candidate == nil || !p.isIndirect()):
-			return fmt.Errorf("senders to %s are held back for no handover", short(p.id))
 		}
 	}
 	if intros != e.introduced.count {

@@ -38,14 +38,15 @@ func (hb *helloBuilder) sessionHeaders(info *sessionInfo) []zre.Header {
 	return append([]zre.Header{info.header()}, hb.featureHeaders...)
 }
 
-// chooseFeatureHeaders returns the optional headers for go-zyre peers. It leaves some out rather than
+// chooseFeatureHeaders returns the further headers for go-zyre peers. It leaves out the limits rather than
 // refuse a HELLO that is full.
 func (hb *helloBuilder) chooseFeatureHeaders() []zre.Header {
-	headers := []zre.Header{longestSessionInfo.header(), hb.cfg.messageLimits().header(), {Name: acksHeader, Value: "1"}}
-	for len(headers) > 1 && hb.checkWith(headers...) != nil {
-		headers = headers[:len(headers)-1]
+	limits := hb.cfg.messageLimits().header()
+	acks := zre.Header{Name: acksHeader, Value: "1"}
+	if hb.checkWith(longestSessionInfo.header(), limits, acks) != nil {
+		return []zre.Header{acks}
 	}
-	return headers[1:]
+	return []zre.Header{limits, acks}
 }
 
 // check returns an error if our HELLO exceeds what peers accept.

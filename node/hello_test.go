@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,10 +9,19 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+func TestAHelloWithoutRoomForAcknowledgmentsIsAnError(t *testing.T) {
+	cfg := Config{ID: zre.ID{1}}
+	for i := range zre.DefaultHeaders - 1 {
+		cfg.Headers = append(cfg.Headers, zre.Header{Name: fmt.Sprint("H", i), Value: "1"})
+	}
+	if _, err := New(cfg); !errors.Is(err, ErrTooLarge) {
+		t.Errorf("got %v, want ErrTooLarge", err)
+	}
+}
+
 func TestAFullHelloOmitsOptionalHeaders(t *testing.T) {
 	for room, want := range map[int]string{
-		1: "X-ZYRE-SESSION",
-		2: "X-ZYRE-SESSION X-ZYRE-LIMITS",
+		2: "X-ZYRE-SESSION X-ZYRE-ACKS",
 		3: "X-ZYRE-SESSION X-ZYRE-LIMITS X-ZYRE-ACKS",
 	} {
 		s := newScript()

@@ -51,7 +51,7 @@ type Up struct {
 	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
 	RoundTrip time.Duration
 	Preambles bool   // READY has announced that the peer's inbox accepts preambles
-	NoAcks    bool   // READY lacks the announcement of lossless sessions, so HELLO does not offer one
+	NoAcks    bool   // READY has not announced acknowledgments; the peer is refused unless Peer is zero
 	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 	// Zone is the interface index that the application sees in place of the zone of Remote, unless it is 0.

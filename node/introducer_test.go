@@ -49,7 +49,6 @@ func TestIntroducerIntroducesEachPairOnceButNeverTwoLeaves(t *testing.T) {
 func TestIntroducerDistinguishesALostRouteFromAnExit(t *testing.T) {
 	r := introducer{isEnabled: true}
 	peers := []*peer{directPeer(1), directPeer(2), directPeer(3)}
-	peers[1].profile.acknowledges = true
 	for _, p := range peers {
 		r.introduce(p, peers)
 	}
@@ -57,7 +56,7 @@ func TestIntroducerDistinguishesALostRouteFromAnExit(t *testing.T) {
 	if r.forwards(peers[0]) {
 		t.Error("a peer behind another relay is forwarded")
 	}
-	wantPathMessages(t, "without a direct route", r.withdraw(peers[0], peers), "unrouted 01 to 02", "gone 01 to 03")
+	wantPathMessages(t, "without a direct route", r.withdraw(peers[0], peers), "unrouted 01 to 02", "unrouted 01 to 03")
 	peers[2].session = sessionClosed
 	wantPathMessages(t, "after an exit", r.withdraw(peers[2], peers), "gone 03 to 02")
 }

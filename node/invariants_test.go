@@ -329,7 +329,7 @@ func (o *observer) peer(p *peer) error {
 		if b != nil && (b.queue.msgs < 0 || b.queue.bytes < 0 || b.ledger.acked > b.ledger.sent || b.ledger.sentAtPing > b.ledger.sent) {
 			return fmt.Errorf("%s counts wrong: %+v", b.link, b)
 		}
-		if b == p.mailbox && p.visible() && p.isLossless() && p.keepsMessages() && !b.canResendAll() {
+		if b == p.mailbox && p.visible() && p.keepsMessages() && b.ledger.kept.Len() < b.unacked() {
 			return fmt.Errorf("%s keeps %d of %d unacknowledged messages", b.link, b.ledger.kept.Len(), b.unacked())
 		}
 		if b != nil && b.open && !e.links.isLive(b) {

@@ -10,10 +10,6 @@ const (
 	// to the limits of its queue. They allow for the socket buffers at both ends.
 	maxInFlightBytes = 8 << 20
 	maxInFlightMsgs  = 256 << 10
-
-	// bestEffortBytes is how much of the written messages we keep for a go-zyre peer that does not announce
-	// acksHeader. It acknowledges too rarely to keep everything.
-	bestEffortBytes = 128 << 10
 )
 
 // ledger counts and keeps the whispers and shouts that this node sends to a peer in one session. When the
@@ -33,7 +29,7 @@ type ledger struct {
 	ackedByTCP   int64     // how many have reached the host of a peer that does not answer PING
 	outageSeenAt mono.Time // when hasStoppedReading last found the peer unreachable
 
-	// kept holds the last messages: in a lossless session, at least all that are unacknowledged. It is nil
+	// kept holds the last messages of a lossless session: at least all that are unacknowledged. It is nil
 	// if there are none. The connection writes from the same memory.
 	kept *backlog.Log
 
@@ -98,11 +94,7 @@ func (p *peer) releaseKept() {
 		return // the broken connection may still be writing
 	}
 	l := &b.ledger
-	queued := b.queue.contentMsgs()
-	l.kept = l.kept.KeepLast(max(b.unacked(), queued))
-	if !p.isLossless() {
-		l.kept = l.kept.Trim(queued, bestEffortBytes)
-	}
+	l.kept = l.kept.KeepLast(max(b.unacked(), b.queue.contentMsgs()))
 }
 
 // isLedgerFull reports whether the next message to p must wait for an acknowledgment. Until then, a

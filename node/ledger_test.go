@@ -10,28 +10,26 @@ import (
 // that have been written and acknowledged.
 func TestQueuedControlMessagesKeepNoWhispers(t *testing.T) {
 	const pings, size = 50, 1 << 20
-	for name, seed := range map[string]uint64{"lossless": 4, "best effort": 2} {
-		e, id := engineWithPeer(t, seed, Limits{}, 1)
-		p := e.peers.get(id)
-		b := p.mailbox
-		var fx Effects
-		for range 20 {
-			fx.Reset()
-			if err := e.Do(0, &WhisperTo{Peer: id, Content: [][]byte{make([]byte, size)}}, &fx); err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
-			written := &Wrote{Link: b.link, Msgs: b.queue.msgs, Bytes: b.queue.bytes}
-			for range pings {
-				e.Step(0, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPing, Seq: p.recv.lastSeq + 1}}}, &fx)
-			}
-			p.acknowledged(0, b.ledger.sent, e.cfg) // early, which must not free what the connection needs
-			if b.ledger.kept.Size() < size {
-				t.Fatalf("%s: a queued whisper was freed", name)
-			}
-			e.Step(0, written, &fx)
+	e, id := engineWithPeer(t, 4, Limits{}, 1)
+	p := e.peers.get(id)
+	b := p.mailbox
+	var fx Effects
+	for range 20 {
+		fx.Reset()
+		if err := e.Do(0, &WhisperTo{Peer: id, Content: [][]byte{make([]byte, size)}}, &fx); err != nil {
+			t.Fatal(err)
 		}
-		if b.queue.msgs != pings || b.ledger.kept != nil {
-			t.Errorf("%s: %d bytes are kept for %d queued answers", name, b.ledger.kept.Size(), b.queue.msgs)
+		written := &Wrote{Link: b.link, Msgs: b.queue.msgs, Bytes: b.queue.bytes}
+		for range pings {
+			e.Step(0, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPing, Seq: p.recv.lastSeq + 1}}}, &fx)
 		}
+		p.acknowledged(0, b.ledger.sent, e.cfg) // early, which must not free what the connection needs
+		if b.ledger.kept.Size() < size {
+			t.Fatal("a queued whisper was freed")
+		}
+		e.Step(0, written, &fx)
+	}
+	if b.queue.msgs != pings || b.ledger.kept != nil {
+		t.Errorf("%d bytes are kept for %d queued answers", b.ledger.kept.Size(), b.queue.msgs)
 	}
 }

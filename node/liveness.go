@@ -32,7 +32,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.restartSession(now, p, fx)
 	case p.session == sessionResuming:
 		e.tickResuming(now, p, fx)
-	case p.session == sessionOpen, p.session == sessionChangingPaths:
+	case p.session == sessionOpen:
 		e.tickSilence(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	default:

@@ -32,7 +32,6 @@ type mailbox struct {
 	local            netip.Addr     // this node's address
 	localWasOurs     bool           // local has been in localHost.addrs, so its absence means that we have lost it
 	acceptsPreambles bool           // the peer's inbox supports reverse connections and relays
-	acceptsAcks      bool           // the peer knows acksHeader, and so hides it from its application
 
 	open       bool       // HELLO has been queued, so other messages may follow
 	lastSeq    uint16     // ZRE sequence number of the last message queued; HELLO has 1

@@ -69,7 +69,6 @@ func (e *Engine) Route(id zre.ID) (Route, bool) {
 func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
 	b.acceptsPreambles = in.Preambles && !in.Peer.IsZero()
-	b.acceptsAcks = !in.NoAcks
 	b.shownZone = in.Zone
 	switch {
 	case b.path == Reverse: // the preamble has named the peer's inbox
@@ -134,13 +133,15 @@ func (e *Engine) endPaths(p *peer, fx *Effects) {
 // tickPaths runs the timers that connect p or upgrade its path.
 func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
 	e.tickFailover(now, p, fx)
-	e.tickHandover(now, p, fx)
+	if now >= p.probeDue() {
+		e.startProbe(now, p, fx)
+	}
 	e.tickReverse(now, p, fx)
 }
 
 // pathDeadline returns when tickPaths has something to do for p.
 func (p *peer) pathDeadline(cfg *Config) mono.Time {
-	return p.reverseDue(cfg).Min(p.reverseRequestDue()).Min(p.handoverDue())
+	return p.reverseDue(cfg).Min(p.reverseRequestDue()).Min(p.probeDue())
 }
 
 // canDial reports whether there is an address or a relay for a dial of p.

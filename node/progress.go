@@ -13,7 +13,7 @@ const (
 	// dialRoundTrips is how many round trips a new connection may take until its HELLO arrives. TCP
 	// and CURVE need four and a half.
 	dialRoundTrips = 7
-	// progressSuffix is the suffix of an acknowledgment that reports progress. Older releases ignore it.
+	// progressSuffix is the suffix of an acknowledgment that reports progress.
 	progressSuffix = ",moving"
 )
 
@@ -71,14 +71,7 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 			e.reportAck(now, p, progressSuffix, fx)
 		}
 	case !p.visible() || !p.canSend() || p.mailbox.queue.msgs > 0:
-	case p.recv.peerMailbox == 0:
-		if now.Sub(p.mailbox.queue.lastAddedAt) >= keepAliveInterval {
-			e.ping(now, p, fx)
-		}
-	case isDue:
-		p.recv.progressAckedAt = now
-		ack := p.recv.ackMsg()
-		ack.Node += progressSuffix
-		e.sendControl(now, p, ack, fx)
+	case now.Sub(p.mailbox.queue.lastAddedAt) >= keepAliveInterval:
+		e.ping(now, p, fx)
 	}
 }

@@ -62,9 +62,9 @@ func TestPeerInfoCountsQueuedBytes(t *testing.T) {
 func TestPeerInfoHasTheHeadersOfTheLastHello(t *testing.T) {
 	s := newScript()
 	s.play(t, `start
-		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 ROOM=old
+		10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1 ROOM=old
 		20ms accepted in4 peer A0000000 remote 10.0.0.2:44001
-		20ms read in4 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,3,97f82e30c03bc0b,0,0,0,0 ROOM=new`)
+		20ms read in4 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,3,97f82e30c03bc0b,0,0,0,0 X-ZYRE-ACKS=1 ROOM=new`)
 	if info, _ := s.e.Peer(zre.ID{0xA0}); info.Headers["ROOM"] != "new" {
 		t.Errorf("after a resume, the headers are %v", info.Headers)
 	}

@@ -161,7 +161,6 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	case zre.KindPingOK:
 		e.pingOK(now, p)
 		e.links.cancelTakeover(p, &e.host, fx)
-		e.continueHandover(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:
 		e.removePeer(now, p, ReasonGoodbye, fx)
@@ -169,7 +168,6 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		switch m.Group {
 		case sessionHeader:
 			p.handleAck(now, m.Node, e.cfg)
-			e.continueHandover(now, p, fx)
 		case pathGroup:
 			e.pathMsg(now, p, m.Node, fx)
 		default:

@@ -110,7 +110,7 @@ func (r *introducer) withdraw(p *peer, peers []*peer) (msgs []pathMessage) {
 	p.path.introduced = false
 	for _, other := range r.targets(p, peers) {
 		verb := verbGone
-		if (p.visible() || p.path.mayBeAlive) && other.isLossless() {
+		if p.visible() || p.path.mayBeAlive {
 			verb = verbUnrouted // "gone" would make other give up on p before a path is back
 		}
 		msgs = append(msgs, pathMessage{other, verb + " " + p.id.String()})

@@ -15,8 +15,8 @@ func TestIntroductionsOfAResumingPeerWaitForItsBudget(t *testing.T) {
 	s := newScript()
 	s.play(t, `config relay
 		start
-		10ms meet-paths B0000000 in2 endpoint tcp://10.0.0.3:5000 groups [] status 0 name bob X-ZYRE-SESSION=b1,1,0,0
-		10ms meet-paths A0000000 in4 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0`)
+		10ms meet-paths B0000000 in2 endpoint tcp://10.0.0.3:5000 groups [] status 0 name bob X-ZYRE-SESSION=b1,1,0,0 X-ZYRE-ACKS=1
+		10ms meet-paths A0000000 in4 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1`)
 	do := func(format string, args ...any) string {
 		return s.do(enginetest.Read(t, fmt.Sprintf(format, args...)))
 	}

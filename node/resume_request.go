@@ -10,7 +10,7 @@ import (
 // session.go has an overview.
 
 // canResume reports whether we may ask p to resume the session on p.mailbox, which has just connected
-// in place of previous. It does not check whether messages are missing: only the peer knows that.
+// in place of previous.
 func (p *peer) canResume(previous *mailbox) bool {
 	if !p.visible() {
 		return false // there is no session, and previous may be nil
@@ -35,7 +35,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	b.credit = noLimit
 	b.ackAwaitedSince = now
 	b.countResume(now, previous, e.cfg)
-	if p.isLossless() && b.ledger.futile.count >= stallResumes {
+	if b.ledger.futile.count >= stallResumes {
 		fx.Stalls = append(fx.Stalls, Stall{Peer: p.id})
 	}
 	e.totals.resumed++
@@ -75,7 +75,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	}
 }
 
-// sendResumeHello queues the HELLO that asks to resume, followed by the messages that can be resent.
+// sendResumeHello queues the HELLO that asks to resume, followed by the unacknowledged messages.
 func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
 	b := p.mailbox
 	kept := b.ledger.kept
@@ -100,8 +100,5 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 	e.totals.retransmitted += uint64(resent)
 }
 
-// canResendAll reports whether the ledger has every unacknowledged message of b.
-func (b *mailbox) canResendAll() bool { return b.ledger.kept.Len() >= b.unacked() }
-
 // keepsMessages reports whether we keep our messages to p, which is useful only if the session can resume.
-func (p *peer) keepsMessages() bool { return p.recv.token != 0 && p.token != 0 }
+func (p *peer) keepsMessages() bool { return p.isLossless() && p.token != 0 }

@@ -193,7 +193,7 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		}
 	case b.link != in.Replaces || !p.visible():
 		// The offer has crossed our HELLO, so the peer did not know of this mailbox yet.
-	case b.path == Relayed:
+	case b.path == Relayed && p.isLossless():
 		// The mailbox may well work, so switch with a handover.
 		e.links.cancelHandover(p, why, fx)
 		p.extra().handover.candidate = e.takeReverse(now, p, in, fx)

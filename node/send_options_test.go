@@ -57,7 +57,7 @@ func TestALayerMessageNeedsConfirmationOnlyAsABatch(t *testing.T) {
 	for batch, want := range map[int]int{0: 0, 3: 1} {
 		s := newScript()
 		s.play(t, `start
-			10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0`)
+			10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1`)
 		whisper := &WhisperTo{Peer: zre.ID{0xA0}, Content: [][]byte{[]byte("ZSV1 call")}, Batch: batch}
 		if err := s.e.Do(s.now, whisper, &s.fx); err != nil {
 			t.Fatal(err)
@@ -69,7 +69,7 @@ func TestALayerMessageNeedsConfirmationOnlyAsABatch(t *testing.T) {
 }
 
 func TestSendHasAWireOnlyIfTheSessionCanResume(t *testing.T) {
-	for header, want := range map[string]bool{"X-ZYRE-SESSION=a1,1,0,0": true, "OTHER=1": false} {
+	for header, want := range map[string]bool{"X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1": true, "X-ZYRE-SESSION=a1,1,0,0": false, "OTHER=1": false} {
 		s := newScript()
 		s.play(t, `start
 			10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann `+header)

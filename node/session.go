@@ -5,8 +5,8 @@ package node
 // mailbox, on which we receive (peer.recv.link). Each node repairs only its own mailbox.
 //
 // To resume a session is to continue it on a new mailbox, so that neither application sees EXIT, and
-// no whisper or shout is lost or repeated. Only two go-zyre nodes can do that. There are three ways
-// to get a new mailbox:
+// no whisper or shout is lost or repeated. That needs a lossless session, which only two go-zyre nodes
+// have. A plain ZRE session ends when its mailbox is replaced. There are three ways to get a new mailbox:
 //
 //   - The mailbox breaks. The session is in sessionResuming while we redial: see reconnect.go.
 //   - The mailbox seems dead, or leads to an old address. The session stays in sessionOpen while we
@@ -25,10 +25,9 @@ package node
 //     us report EXIT with ReasonReplaced and the number of lost messages: see rejectResume and
 //     acceptNewHello.
 //
-// In a lossless session, the ledger keeps every message until the peer acknowledges it (ack_report.go),
-// so step 4 happens only if the peer has ended the session. For a go-zyre peer without those
-// acknowledgments, the ledger keeps only the last bestEffortBytes. JOIN and LEAVE are not resent but
-// derived from the HELLO, so their events can overtake the messages that are resent.
+// The ledger keeps every message until the peer acknowledges it (ack_report.go), so step 4 happens only if
+// the peer has ended the session. JOIN and LEAVE are not resent but derived from the HELLO, so their events
+// can overtake the messages that are resent.
 //
 // hello_meaning.go decides what a HELLO means, and departure.go whether a peer has left.
 // docs/design/sessions.md has a diagram of the states.
@@ -52,13 +51,6 @@ const (
 	// answer to our request arrives in sessionOpen, while mailbox.awaitsResumeAck is set.
 	sessionResuming
 
-	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over, but
-	// the ledger lacks some unacknowledged messages. That never happens in a lossless session.
-	// Whisper and Shout wait, so that the peer's acknowledgments can catch up. Partial shouts and
-	// ShoutLatest, which never wait, still use the old mailbox. The state lasts until completeHandover
-	// or cancelHandover.
-	sessionChangingPaths
-
 	// sessionClosed: there is no session, and we do not try to start one. The peer has been removed
 	// from the table, or belongs to another cluster.
 	sessionClosed
@@ -68,16 +60,15 @@ const (
 func (p *peer) visible() bool { return p.isConnected() || p.session == sessionResuming }
 
 // isConnected reports whether p is visible and its mailbox is open.
-func (p *peer) isConnected() bool {
-	return p.session == sessionOpen || p.session == sessionChangingPaths
-}
+func (p *peer) isConnected() bool { return p.session == sessionOpen }
 
 // mayHaveEnteredUs reports whether the go-zyre node p may have reported ENTER for this node, while we have
 // not for p. Our HELLO is enough for that, so the session must survive a broken connection from then on.
 func (p *peer) mayHaveEnteredUs() bool { return p.session == sessionDialing && p.token != 0 }
 
 // isLossless reports whether the session keeps every message until it is acknowledged, so that it can
-// resume after any failure. Both nodes must have announced acksHeader.
+// resume after any failure. That is false for a third-party peer, and for a node of 0.9.0 whose HELLO has
+// no room for acksHeader.
 func (p *peer) isLossless() bool { return p.profile.acknowledges }
 
 // acceptsMessages reports whether Whisper and Shout may proceed. While a lossless session is resuming,

@@ -16,8 +16,7 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	if p.recv.helloReceived {
 		e.endReplacedSession(now, p, h.msg.Hello, fx)
 	}
-	bothAnnounceAcks := announcesAcks(h.msg.Hello.Headers) && announcesAcks(e.hellos.featureHeaders)
-	p.profile.acknowledges = h.session.token != 0 && bothAnnounceAcks
+	p.profile.acknowledges = h.session.token != 0 && announcesAcks(h.msg.Hello.Headers)
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
 	if p.recv.link != 0 && p.recv.link != h.from.link {
 		e.links.closeInbound(p.recv.link, "peer started a new session", &e.ticks, fx)

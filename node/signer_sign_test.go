@@ -11,7 +11,7 @@ func TestSignPreambleUsesTheTokenOfOurHello(t *testing.T) {
 	const token = 0x97f82e30c03bc0b // the first one of every script
 	s := newScript()
 	s.play(t, `start
-		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0`)
+		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1`)
 	var last uint64
 	for range 2 {
 		m := &preamble.Preamble{Kind: preamble.Listener, Port: 7001}
@@ -48,12 +48,12 @@ func TestSignPreambleNeedsASession(t *testing.T) {
 func TestANewTokenRestartsThePreambleCounter(t *testing.T) {
 	s := newScript()
 	s.play(t, `start
-		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0`)
+		10ms meet-paths A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,1,0,0 X-ZYRE-ACKS=1`)
 	if !s.e.VerifyPreamble(signedByAnn(0xa1, 1)) {
 		t.Fatal("the first preamble is refused")
 	}
 	s.play(t, `3s accepted in4 peer A0000000 remote 10.0.0.2:44001
-		3s read in4 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a2,1,0,0`)
+		3s read in4 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a2,1,0,0 X-ZYRE-ACKS=1`)
 	if !s.e.VerifyPreamble(signedByAnn(0xa2, 1)) {
 		t.Error("the first preamble with the new token is refused")
 	}

@@ -47,23 +47,8 @@ type packet struct {
 	at   mono.Time // when it arrives
 }
 
-const (
-	// sessionHeader is the header of HELLO with which our nodes resume a session.
-	sessionHeader = "X-ZYRE-SESSION"
-	// acksHeader announces that a node acknowledges messages, and keeps its own until they are acknowledged.
-	acksHeader = "X-ZYRE-ACKS"
-)
-
-// hides reports whether one end of c runs an earlier release, which neither sends nor understands a header.
-func (c *conn) hides(h zre.Header) bool {
-	switch h.Name {
-	case sessionHeader:
-		return c.from.spec.Old || c.to.spec.Old
-	case acksHeader:
-		return !c.isLossless()
-	}
-	return false
-}
+// sessionHeader is the header of HELLO with which our nodes resume a session.
+const sessionHeader = "X-ZYRE-SESSION"
 
 // send queues a copy of a message.
 func (c *conn) send(m *zre.Msg, seq uint16) {
@@ -74,7 +59,7 @@ func (c *conn) send(m *zre.Msg, seq uint16) {
 	}
 	if p.msg.Hello != nil {
 		hello := *p.msg.Hello
-		hello.Headers = slices.DeleteFunc(slices.Clone(hello.Headers), c.hides)
+		hello.Headers = slices.Clone(hello.Headers)
 		p.msg.Hello = &hello
 	}
 	c.queue.push(p)

@@ -19,9 +19,7 @@
 //   - Nodes: there are 5 to 12, all with the same random timeouts and limits. Some may share a
 //     machine or belong to another cluster, and one may use only static peers. In some runs, about
 //     half of the nodes imitate the wire behavior of C Zyre, pyre, zyre.js or go-zeromq/zyre. They
-//     may read slowly, and discard the unread messages of a connection that is replaced. In
-//     half of the runs, some imitate an earlier go-zyre release: one that cannot resume sessions,
-//     or one that resumes without acknowledgments.
+//     may read slowly, and discard the unread messages of a connection that is replaced.
 //   - Network: lost, delayed and duplicated beacons, and the latency, bandwidth and buffers of
 //     connections. The profile is lan, wifi, phone or hostile.
 //   - Traffic: message rates and sizes. In one out of 32 runs with up to six nodes, sequence

@@ -13,16 +13,16 @@ import (
 // aftermath is how long after its end a fault can still affect a new session, through late packets.
 const aftermath = 5 * time.Second
 
-// forbidFalseExits adds the rule "healthy" to a world: an EXIT between two nodes of this release needs a fault
+// forbidFalseExits adds the rule "healthy" to a world: an EXIT between two go-zyre nodes needs a fault
 // that justifies it, even if it reports its losses. Play lacks the rule, because its caller may choose delays
 // that exceed the timeouts.
 func forbidFalseExits(w *World) *World {
 	enteredAt := map[pair]time.Duration{}
 	endedAt := map[zre.ID]time.Duration{}
 	observe := w.observe
-	// isHealthy reports whether h has run this release since a session began.
+	// isHealthy reports whether h has run our engine since a session began.
 	isHealthy := func(h *host, since time.Duration) bool {
-		if h == nil || h.spec.Kind != Ours || h.spec.Old || h.spec.lacksAcks {
+		if h == nil || h.spec.Kind != Ours {
 			return false
 		}
 		end, hasEnded := endedAt[h.id]

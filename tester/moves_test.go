@@ -13,8 +13,7 @@ import (
 
 // TestMoves changes the addresses of some or all machines while their nodes send messages, and
 // sometimes changes them again soon. Three seconds later, whispers must pass between all nodes
-// in both directions. No node may report EXIT, unless a release is involved that can't resume
-// sessions.
+// in both directions. No node may report EXIT.
 func TestMoves(t *testing.T) {
 	t.Parallel()
 	playElections(t, long.Pick[uint64](8, 100), func(seed uint64) *electionWorld {
@@ -53,7 +52,7 @@ func (m *moving) see(r *history.Record) {
 func (m *moving) play(rng *rand.Rand) {
 	m.sc.Talk.Every = between(rng, 50*time.Millisecond, 2*time.Second)
 	for _, h := range m.hosts {
-		h.spec.Evasive, h.spec.Expired, h.spec.Old = 0, 0, rng.IntN(8) == 0
+		h.spec.Evasive, h.spec.Expired = 0, 0
 		h.start()
 	}
 	m.wait(5 * time.Second)
@@ -77,7 +76,7 @@ func (m *moving) play(rng *rand.Rand) {
 		m.checkConnected(true)
 		for _, h := range m.hosts {
 			for _, o := range m.hosts {
-				if why := m.exits[pair{h.id, o.id}]; why != "" && !h.spec.Old && !o.spec.Old {
+				if why := m.exits[pair{h.id, o.id}]; why != "" {
 					m.fail("moved", h, "it reports EXIT of %s, reason %s, and both were up", nodeName(o.n), why)
 				}
 			}

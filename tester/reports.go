@@ -6,9 +6,7 @@ import (
 )
 
 // isLossless reports whether both ends of c acknowledge and resend messages.
-func (c *conn) isLossless() bool { return c.from.spec.announcesAcks() && c.to.spec.announcesAcks() }
-
-func (s *Spec) announcesAcks() bool { return s.Kind == Ours && !s.Old && !s.lacksAcks }
+func (c *conn) isLossless() bool { return c.from.spec.Kind == Ours && c.to.spec.Kind == Ours }
 
 // sendReport sends an acknowledgment against the direction of c's messages. Reports are small, so the
 // network accepts each immediately.

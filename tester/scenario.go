@@ -31,7 +31,6 @@ type Spec struct {
 	Start   time.Duration
 	Static  bool // it uses no beacons, and knows the endpoints of all others
 	Keeps   bool // it numbers its runs: see node.Config.Incarnation
-	Old     bool // it runs a release in which sessions end with their connections
 	Unread  int  // maximum number of messages queued for its application
 
 	Groups   []string // groups besides ALL
@@ -40,8 +39,6 @@ type Spec struct {
 	// These are as in node.Config; zero is the default.
 	Interval, Evasive, Expired, SlowPeer time.Duration
 	QueueMsgs                            int
-
-	lacksAcks bool // it runs a release that resumes sessions, but keeps only its last messages for that
 }
 
 // Air describes the network.
@@ -263,19 +260,6 @@ func (sc *Scenario) drawNodes(rng *rand.Rand, p *profile, n int) {
 	}
 	if contest && others {
 		sc.drawVoters(rand.New(rand.NewPCG(sc.Seed, 0xe1ec7)))
-	}
-	sc.drawOldReleases(rand.New(rand.NewPCG(sc.Seed, 0x01d)))
-}
-
-// drawOldReleases makes some of our nodes run an earlier release, in half of the worlds. Like drawVoters, it uses a
-// separate random source.
-func (sc *Scenario) drawOldReleases(rng *rand.Rand) {
-	release := rng.IntN(4)
-	for i := range sc.Nodes {
-		s := &sc.Nodes[i]
-		isEarlier := s.Kind == Ours && rng.IntN(3) == 0
-		s.Old = isEarlier && release == 0
-		s.lacksAcks = isEarlier && release == 1
 	}
 }
 

@@ -11,6 +11,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// maxOwnHeaders is how many headers of a HELLO Config.Headers has to leave to this library.
+const maxOwnHeaders = 8
+
 // AllowAny is the value of Security.Allow that accepts every key.
 const AllowAny = "any"
 
@@ -163,7 +166,8 @@ func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
 		self, _ := policy.Member(key)
 		s.engine.Name = policy.ShownName(key, cmp.Or(cfg.Name, self.Name))
 		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.RosterHeader, Value: "1"})
-		if token := access.HostToken(key); token != "" && s.network == nil {
+		hasRoom := len(cfg.Headers) < zre.DefaultHeaders-maxOwnHeaders // the token is only for diagnostics
+		if token := access.HostToken(key); token != "" && s.network == nil && hasRoom {
 			s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.HostHeader, Value: token})
 		}
 	case sec.Allow == AllowAny:

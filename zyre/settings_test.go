@@ -42,7 +42,7 @@ func TestOwnHeadersCount(t *testing.T) {
 	for _, c := range []struct {
 		given int
 		ok    bool
-	}{{zre.DefaultHeaders - 5, true}, {zre.DefaultHeaders - 3, true}, {zre.DefaultHeaders, false}} {
+	}{{zre.DefaultHeaders - 5, true}, {zre.DefaultHeaders - 4, true}, {zre.DefaultHeaders - 3, false}} {
 		cfg := Config{Cluster: "c", ID: ID{1}, Headers: map[string]string{}}
 		for i := range c.given {
 			cfg.Headers[strconv.Itoa(i)] = ""
@@ -52,7 +52,7 @@ func TestOwnHeadersCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = node.New(s.engine)
-		if c.ok != (err == nil) || !c.ok && (!errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "this library adds 3 headers")) {
+		if c.ok != (err == nil) || !c.ok && (!errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "this library adds 4 headers")) {
 			t.Errorf("%d headers: %v", c.given, err)
 		}
 	}

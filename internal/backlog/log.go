@@ -82,18 +82,6 @@ func (l *Log) KeepLast(n int) *Log {
 	return nil
 }
 
-// Trim is like KeepLast, but removes messages only until at most size bytes are in use.
-func (l *Log) Trim(n, size int) *Log {
-	for l.Size() > size && l.Len() > n {
-		next := l.lastOf(0)
-		if len(l.bodies) > 0 {
-			next = min(next, l.bodies[0].number)
-		}
-		l = l.KeepLast(max(n, int(l.added-next)))
-	}
-	return l
-}
-
 // lastOf returns the number of the last message in a chunk.
 func (l *Log) lastOf(chunk int) int64 {
 	if chunk == len(l.chunks)-1 {

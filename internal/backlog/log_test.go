@@ -73,14 +73,9 @@ func TestLogKeepsWhatIsNotRemoved(t *testing.T) {
 				l = New()
 			}
 			entries = append(entries, add(t, rng, l, randomMsg(rng)))
-			switch keep := rng.IntN(len(entries) + 1); rng.IntN(20) {
-			case 0:
+			if keep := rng.IntN(len(entries) + 1); rng.IntN(10) == 0 {
 				if l = l.KeepLast(keep); l.Len() != keep || (l == nil) != (keep == 0) {
 					t.Fatalf("seed %d: KeepLast(%d) leaves %d messages", seed, keep, l.Len())
-				}
-			case 1:
-				if l = l.Trim(keep, 100_000); l.Len() < keep || l.Size() > 100_000 && l.Len() > keep {
-					t.Fatalf("seed %d: Trim(%d) leaves %d messages with %d bytes", seed, keep, l.Len(), l.Size())
 				}
 			}
 			entries = entries[len(entries)-l.Len():]

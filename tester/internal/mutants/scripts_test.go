@@ -19,7 +19,7 @@ const (
 	limits     = "pending messages, groups, silent connections and peers are limited"
 	stuck      = "a peer is dropped if its send queue stays full"
 	secrecy    = "a secure mesh authenticates its peers"
-	bestEffort = "a session without acknowledgments ends if messages are missing"
+	gaps       = "a session ends if a request to resume leaves out messages"
 	halfClosed = "the close of both connections causes EXIT within a second"
 	moves      = "sessions between go-zyre nodes survive reconnection"
 	lateness   = "a late or reset connection does not end a session between healthy nodes"
@@ -159,7 +159,7 @@ var scripts = []scripted{
 		"reconnects-for-long", halfClosed, "peer.resumeDeadline",
 		`grace := scaledTimeout(timeout, trips)`, `grace := scaledTimeout(5*timeout, trips)`, "lossless-crash",
 	}, {
-		"resumes-with-a-gap", bestEffort, "peer.meaningOfResume",
+		"resumes-with-a-gap", gaps, "peer.meaningOfResume",
 		`case received < … || received > sent:`, `case received > sent:`, "session-messages-missing",
 	}, {
 		"any-key", secrecy, "inbound.checkSender",

@@ -30,7 +30,7 @@ var unseens = []unseen{
 	{limits, "simulations are too small to reach the limits"},
 	{secrecy, "the simulator has no encryption"},
 	{halfClosed, "a simulated crash closes the peer's connection too, which ends the session as quickly"},
-	{bestEffort, "simulations rarely lose more than the 128 KiB that are kept"},
+	{gaps, "every simulated node resends all that is unacknowledged"},
 	{moves, "only the tests of package tester require a fault for each EXIT"},
 	{lateness, "the rules overlap, so that one hides the absence of another"},
 }

@@ -42,19 +42,18 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 //
 // A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
 // like a TCP connection, and has a method CloseWrite() error. Read returns io.EOF only after the
-// other application has called Close or CloseWrite, unless the stream is unencrypted and the peer
-// runs release 0.3.0. A stream fails when either node closes, the peer exits, the stream's
-// addresses have been unreachable for Config.Expired, or the roster's rules no longer allow the stream.
-// It survives shorter outages, and so does Dial. [Node.Close] and [Node.Shutdown] still
-// deliver the data that was written. If they cannot, and the application had closed the stream, their
-// error matches ErrUnconfirmed. So does that of the stream's Close after a failure that no other call
-// has returned.
+// other application has called Close or CloseWrite. A stream fails when either node closes, the peer
+// exits, the stream's addresses have been unreachable for Config.Expired, or the roster's rules no
+// longer allow the stream. It survives shorter outages, and so does Dial. [Node.Close] and
+// [Node.Shutdown] still deliver the data that was written. If they cannot, and the application
+// had closed the stream, their error matches ErrUnconfirmed. So does that of the stream's Close after a
+// failure that no other call has returned.
 //
 // The error is a *net.OpError. It matches:
 //   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do; an address
 //     also matches nodes that had streams recently (see WhoIs),
 //   - syscall.ECONNREFUSED if the peer does not listen on the port,
-//   - errors.ErrUnsupported if the peer runs a release before 0.3.0 or another implementation,
+//   - errors.ErrUnsupported if the peer runs another implementation,
 //   - roster.ErrDenied if this node lacks the permission "call port:N", or the peer "serve port:N",
 //   - ErrClosed if the node is closed, or ctx.Err() if ctx is done.
 //

@@ -19,10 +19,7 @@ import (
 
 // blindNetwork has sockets like those of Windows. They cannot report what the peer has acknowledged,
 // and a write that reaches its deadline reports 0 bytes.
-type blindNetwork struct {
-	zyre.Network
-	hidesReceipts bool // from the handshakes of unencrypted streams, as if the peer ran release 0.5.0
-}
+type blindNetwork struct{ zyre.Network }
 
 func (b blindNetwork) Underlying() virtual.Network { return b.Network }
 
@@ -31,31 +28,25 @@ func (b blindNetwork) Dial(ctx context.Context, network, address string) (net.Co
 	if err != nil {
 		return nil, err
 	}
-	return blindConn{nc, b.hidesReceipts}, nil
+	return blindConn{nc}, nil
 }
 
 func (b blindNetwork) Listen(network, address string) (net.Listener, error) {
 	l, err := b.Network.Listen(network, address)
-	return blindListener{l, b.hidesReceipts}, err
+	return blindListener{l}, err
 }
 
-type blindListener struct {
-	net.Listener
-	hidesReceipts bool
-}
+type blindListener struct{ net.Listener }
 
 func (l blindListener) Accept() (net.Conn, error) {
 	nc, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	return blindConn{nc, l.hidesReceipts}, nil
+	return blindConn{nc}, nil
 }
 
-type blindConn struct {
-	net.Conn
-	hidesReceipts bool
-}
+type blindConn struct{ net.Conn }
 
 func (c blindConn) CloseWrite() error { return c.Conn.(halfCloser).CloseWrite() }
 
@@ -64,9 +55,6 @@ func (c blindConn) SetLinger(seconds int) error {
 }
 
 func (c blindConn) Write(p []byte) (int, error) {
-	if request, ok := bytes.CutSuffix(p, []byte("\x03\x80\x81\x82")); ok && c.hidesReceipts {
-		p = append(bytes.Clone(request), "\x03\x80\x7e\x7f"...)
-	}
 	n, err := c.Conn.Write(p)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		n = 0
@@ -74,30 +62,21 @@ func (c blindConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-func blindSockets(hidesReceipts bool) zyre.Network {
-	return wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
+func blindSockets() zyre.Network {
+	return wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated} }}
 }
 
-// withBlindSockets runs a test on each path with current peers, and with one that knows receipts only
-// on relayed streams.
+// withBlindSockets runs a test on each path.
 func withBlindSockets(t *testing.T, test pairTest) {
 	for path, connect := range streamPaths {
 		t.Run(path, func(t *testing.T) {
 			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
-				cfg.Network = blindSockets(false)
+				cfg.Network = blindSockets()
 				ann, bob := connect(lan, cfg)
 				test(t, lan, ann, bob)
 			})
 		})
 	}
-	t.Run("released static peer", func(t *testing.T) {
-		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			cfg := zyre.Config{Network: blindSockets(true), BeaconPort: -1}
-			bob := addStation(lan, "bob", cfg)
-			cfg.Peers = bob.Endpoints()[:1]
-			test(t, lan, addStation(lan, "ann", cfg), bob)
-		})
-	})
 }
 
 // The replies would make a closed socket reset the connection.
@@ -171,7 +150,7 @@ func TestBlindSocketsReportUndeliveredStreamData(t *testing.T) {
 // The peer stays in the mesh, but the upload takes longer than a closed stream waits for it.
 func TestBlindSocketsDoNotConfirmAnUnfinishedUpload(t *testing.T) {
 	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
-		cfg.Network = blindSockets(false)
+		cfg.Network = blindSockets()
 		ann, bob := addStation(lan, "ann", cfg), addStation(lan, "bob", cfg)
 		dialed, accepted := dialPair(t, ann.Node, bob.Node)
 		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 1000})
@@ -247,7 +226,7 @@ func TestShutdownWaitsForABlindSocketOnASlowLink(t *testing.T) {
 		t.Run(sender, func(t *testing.T) {
 			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
 				bob := addStation(lan, "bob", cfg)
-				cfg.Network = blindSockets(false)
+				cfg.Network = blindSockets()
 				ann := addStation(lan, "ann", cfg)
 				atAnn, atBob := dialPair(t, ann.Node, bob.Node)
 				if sender == "server" {
@@ -298,7 +277,7 @@ func TestShutdownWaitsForTheBacklogOfABlindSocket(t *testing.T) {
 // A blind socket cannot see that all input has arrived, unless the node reads it.
 func TestAStoppingNodeWithABlindSocketSendsAReceipt(t *testing.T) {
 	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
-		cfg.Network = blindSockets(false)
+		cfg.Network = blindSockets()
 		ann, bob := addStation(lan, "ann", cfg), addStation(lan, "bob", cfg)
 		dialed, _ := dialPair(t, ann.Node, bob.Node)
 		check.Must(dialed.Write([]byte("unread")))

@@ -79,15 +79,6 @@ func (n *Node) endStreams(exit *Event) {
 	}
 }
 
-// noteAnswerToGoodbye informs the streams if the peer has closed a mailbox of this closing node. The
-// caller must hold mu.
-func (n *Node) noteAnswerToGoodbye(w *peerConn, isClean bool) {
-	isClosedByPeer := isClean && (!w.closed || n.clock.now() < w.flushBy)
-	if isClosedByPeer && w.link.Dialled() && n.mu.phase != phaseRunning && n.mu.streams != nil {
-		n.mu.streams.PeerAnswered(w.peer)
-	}
-}
-
 // stopStreams closes all listeners and streams. Unless immediate is set, written data is still
 // delivered. The caller must hold mu.
 func (n *Node) stopStreams(immediate bool) {

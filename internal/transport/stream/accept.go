@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
@@ -56,13 +57,10 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 	if answer.status != statusOK {
 		return 0, errors.Join(errRefused, x.writeReply(&answer))
 	}
-	x.marksEnds = r.ciphers.Contains(endMarks)
-	if r.ciphers.Contains(knowsReceipts) {
-		answer.isBlind = isBlind(tunnel.Socket(x.nc))
-		x.isPeerBlind = r.ciphers.Contains(wantsReceipts)
-		x.hasReceipts = answer.isBlind || x.isPeerBlind
-	}
-	answer.marksEnds = x.marksEnds
+	answer.isBlind = isBlind(tunnel.Socket(x.nc))
+	x.isPeerBlind = r.ciphers.Contains(wantsReceipts)
+	x.hasReceipts = answer.isBlind || x.isPeerBlind
+	answer.marksEnds = true
 	answer.hasReceipts = x.hasReceipts
 	answer.sourcePort = s.sourcePort
 	if h.cfg.Cert != nil {
@@ -92,6 +90,10 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if !r.ciphers.Contains(endMarks) || !r.ciphers.Contains(knowsReceipts) {
+		h.warnOutdated(peer)
+		return statusOutdated
+	}
 	s.peer = peer
 	s.port = r.port
 	if denied, ok := errors.AsType[*access.Refusal](h.checkRules(s)); ok {
@@ -109,6 +111,15 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	s.sourcePort = h.nextSourcePort(peer)
 	h.remember(s, s.sourcePort)
 	return statusOK
+}
+
+// warnOutdated logs the refusal of a client that lacks end marks or receipts, because that client can show
+// only the number of the status. It requires h.mu.
+func (h *Host) warnOutdated(peer Peer) {
+	if time.Since(h.warnedOutdatedAt) >= warningInterval {
+		h.warnedOutdatedAt = time.Now()
+		h.cfg.Log.Warn("stream refused", "peer", peer.Name, "error", errOutdated)
+	}
 }
 
 // chargeKey makes s count for the key of its peer, if that had not entered when s was admitted. It

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,20 +14,41 @@ import (
 )
 
 // blindSocket hides what a socket knows about delivery.
-type blindSocket struct {
-	net.Conn
-	hidesReceipts bool // from an unencrypted handshake, as if the peer ran release 0.5.0
-}
+type blindSocket struct{ net.Conn }
 
 func blind(nc net.Conn) net.Conn { return blindSocket{Conn: nc} }
 
 func (s blindSocket) CloseWrite() error { return s.Conn.(interface{ CloseWrite() error }).CloseWrite() }
 
-func (s blindSocket) Write(p []byte) (int, error) {
-	if request, ok := bytes.CutSuffix(p, []byte{3, endMarks, knowsReceipts, wantsReceipts}); ok && s.hidesReceipts {
-		p = append(bytes.Clone(request), 3, endMarks, 0x7e, 0x7f)
+// alteredOffer replaces the end of a blind client's unencrypted request.
+type alteredOffer struct {
+	blindSocket
+	offer []byte
+}
+
+func (s alteredOffer) Write(p []byte) (int, error) {
+	if request, ok := bytes.CutSuffix(p, []byte{endMarks, knowsReceipts, wantsReceipts}); ok {
+		p = append(bytes.Clone(request), s.offer...)
 	}
 	return s.Conn.Write(p)
+}
+
+func TestAPeerWithoutEndMarksOrReceiptsIsRefused(t *testing.T) {
+	const unknown = 0x7f
+	for want, offers := range map[string][][]byte{
+		"refused the stream with status 7": {{unknown, knowsReceipts, wantsReceipts}, {endMarks, unknown, unknown}},
+		"upgrade it to 0.9.0":              {{endMarks, knowsReceipts, unknown}}, // so the reply has no receipts
+	} {
+		for _, offer := range offers {
+			runMesh(t, false, func(t *testing.T, m *testMesh) {
+				ann, _, _ := m.pair()
+				ann.wrap = func(nc net.Conn) net.Conn { return alteredOffer{blindSocket{nc}, offer} }
+				if err := ann.try("bob:80"); err == nil || !strings.Contains(err.Error(), want) {
+					t.Errorf("offer %x: got %v, want %q", offer, err, want)
+				}
+			})
+		}
+	}
 }
 
 func TestRepeatedExitsOfAPeerStartNoMoreGoroutines(t *testing.T) {
@@ -88,7 +110,7 @@ func tcpPair(t *testing.T) (near, far *net.TCPConn) {
 }
 
 // A kernel reports a reset once. If the write of the end record gets that error, reads return EOF.
-func TestAResetIsNotMistakenForTheEndOfAReleasedPeersOutput(t *testing.T) {
+func TestAResetIsNotMistakenForAConfirmation(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux is known to deliver a reset on loopback before Close returns")
 	}
@@ -97,7 +119,7 @@ func TestAResetIsNotMistakenForTheEndOfAReleasedPeersOutput(t *testing.T) {
 	ann.wrap = func(pipe net.Conn) net.Conn {
 		go io.Copy(pipe, far)
 		go io.Copy(far, pipe)
-		return blindSocket{Conn: near, hidesReceipts: true}
+		return blind(near)
 	}
 	dialed, _ := ann.connectTo(l)
 	if err := writeErr(dialed); err != nil {

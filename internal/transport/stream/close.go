@@ -100,7 +100,7 @@ func (c *Conn) stop() {
 	}
 	c.fail(errNodeClosed)
 	c.startLinger(func() {
-		if c.isBlind && c.usesReceipts {
+		if c.isBlind {
 			c.readTurn.Lock()
 			c.peek() // the peer may be waiting for a receipt
 			c.readTurn.Unlock()
@@ -126,7 +126,7 @@ func (c *Conn) endOutput(isComplete bool) (wasCut bool) {
 	}
 	sendsEnd := !w.ended && isComplete && !w.cut
 	w.ended = true
-	if sendsEnd && c.records != nil {
+	if sendsEnd {
 		c.flushTrailer(c.records.SealEnd(nil))
 	}
 	// After CloseWrite, the socket stays open for the receipt.
@@ -135,7 +135,7 @@ func (c *Conn) endOutput(isComplete bool) (wasCut bool) {
 		hasNothingToRead := !c.closed && c.usesReceipts && c.hasAllInput()
 		c.endSocket(c.closed || hasNothingToRead)
 	}
-	if sendsEnd && c.records != nil {
+	if sendsEnd {
 		for deadline := time.Now().Add(endRecordWait); w.flushing && !hasPassed(deadline); {
 			c.changed.wait(&c.mu, deadline)
 		}

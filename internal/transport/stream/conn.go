@@ -18,10 +18,10 @@ type Conn struct {
 	host           *Host
 	slot           *slot
 	local, remote  *net.TCPAddr
-	nc             net.Conn        // for closing
-	socket         net.Conn        // nc without its wrappers
-	records        *record.Session // nil without security, if the peer is an older release
-	usesReceipts   bool
+	nc             net.Conn // for closing
+	socket         net.Conn // nc without its wrappers
+	records        *record.Session
+	usesReceipts   bool // the path is relayed, or either socket is blind
 	marksProgress  bool // the peer needs progressMark
 	isRelayed      bool // TCP acknowledges only that the relay has the data
 	isBlind        bool // the socket cannot report what TCP has acknowledged
@@ -50,8 +50,6 @@ type Conn struct {
 	isWaived           bool // the lack of an answer from the peer does not suggest a loss
 	hasReportedFailure bool // an error has told the application that the stream is broken
 	wasUnconfirmed     bool // the result of isUnconfirmed when the socket was closed
-
-	goodbyeAnsweredAt time.Time // see Host.PeerAnswered
 }
 
 func newConn(h *Host, s *slot, nc net.Conn, records *record.Session) *Conn {

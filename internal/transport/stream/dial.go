@@ -59,7 +59,7 @@ func (h *Host) dial(ctx context.Context, network, address string) (*Conn, error)
 	var tried []zre.ID
 	for {
 		c, err := h.dialPeer(ctx, nodes[0], port)
-		isWrongNode := errors.Is(err, errNoListener) || errors.Is(err, errUnsupported)
+		isWrongNode := errors.Is(err, errNoListener) || errors.Is(err, errors.ErrUnsupported)
 		if !isWrongNode {
 			return c, err
 		}
@@ -122,7 +122,7 @@ func isRefusal(err error) bool {
 	if isDenied || isAnswer && status != preamble.Unreachable {
 		return true
 	}
-	return errors.Is(err, errNoListener) || errors.Is(err, errUnsupported) || errors.Is(err, errUnauthorized) || errors.Is(err, errNoSession)
+	return errors.Is(err, errNoListener) || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, errUnauthorized) || errors.Is(err, errNoSession)
 }
 
 // open returns a connection on which the peer expects a handshake.
@@ -173,7 +173,7 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 		return nil, err
 	}
 	c := newConn(h, s, nc, x.records(cipher))
-	c.usesReceipts = x.marksEnds && (c.isRelayed || x.hasReceipts)
+	c.usesReceipts = c.isRelayed || x.hasReceipts
 	c.marksProgress = c.usesReceipts && x.isPeerBlind && !c.isRelayed
 	if err := h.establish(c); err != nil {
 		nc.Close()
@@ -206,6 +206,8 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 		return 0, withoutSocket(err)
 	case answer.status != statusOK:
 		return 0, h.refusal(s, answer.status)
+	case !answer.marksEnds, r.ciphers.Contains(wantsReceipts) && !answer.hasReceipts:
+		return 0, errOutdated
 	case h.cfg.Cert != nil && !r.ciphers.Contains(answer.cipher):
 		return 0, fmt.Errorf("%w: the peer chose a cipher that was not offered", errMalformed)
 	}
@@ -214,7 +216,6 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	x.marksEnds = answer.marksEnds
 	x.hasReceipts = answer.hasReceipts
 	x.isPeerBlind = answer.isBlind
 	s.sourcePort = answer.sourcePort

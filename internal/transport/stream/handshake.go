@@ -22,8 +22,7 @@ type handshake struct {
 	server  *curve.Server  // between readRequest and writeReply
 	session *curve.Session // after the reply
 
-	marksEnds   bool // both ends have agreed on endMarks
-	hasReceipts bool // and on receipts, even without a relay
+	hasReceipts bool // both ends have agreed on receipts, even without a relay
 	isPeerBlind bool // meaningful only with hasReceipts
 }
 
@@ -128,13 +127,10 @@ func (x *handshake) writeReply(r *reply) (err error) {
 	return x.write(body)
 }
 
-// records returns the record layer after a successful handshake, or nil if the stream has none.
+// records returns the record layer after a successful handshake.
 func (x *handshake) records(cipher record.Cipher) *record.Session {
-	if x.cert == nil && x.marksEnds {
-		return record.NewPlainSession()
-	}
 	if x.cert == nil {
-		return nil
+		return record.NewPlainSession()
 	}
 	derive := func(info string) [32]byte { return x.session.DeriveKey(keyPrefix + info) }
 	return record.NewSession(cipher, derive, x.server != nil)

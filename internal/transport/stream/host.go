@@ -89,7 +89,7 @@ type Config struct {
 }
 
 // Host manages the listeners and streams of a node. It is safe for concurrent use. PeerExited,
-// PeerAnswered, Revoke, Stop and Abort neither block nor call the Mesh, so the node may hold its lock.
+// Revoke, Stop and Abort neither block nor call the Mesh, so the node may hold its lock.
 type Host struct {
 	cfg  Config
 	ctx  context.Context // canceled by Stop
@@ -108,6 +108,8 @@ type Host struct {
 	counts      Stats  // without Open
 	losses      []loss // the oldest first
 	stoppedAt   time.Time
+
+	warnedOutdatedAt time.Time
 
 	lastSourcePort uint16
 	knownStreams   addressBook // by remote address
@@ -158,16 +160,6 @@ func (h *Host) PeerExited(id zre.ID, reason string) {
 			}
 			c.peerLeft(err)
 		}
-	}
-}
-
-// PeerAnswered reports that a peer has read this node's GOODBYE. For a blind socket to a peer without
-// receipts, that is the only evidence that the path works, so that the kernel will deliver the rest.
-func (h *Host) PeerAnswered(id zre.ID) {
-	for _, c := range h.interrupt(errNodeClosed, func(s *slot) bool { return s.peer.ID == id }) {
-		c.mu.Lock()
-		c.goodbyeAnsweredAt = time.Now()
-		c.mu.Unlock()
 	}
 }
 

@@ -21,8 +21,6 @@ const (
 	maxDiscarded = 16 << 20
 	// smallOutput is how many bytes any host accepts, even if its application does not read.
 	smallOutput = 32 << 10
-	// lateInput is how long a peer's first data may arrive after its answer to GOODBYE.
-	lateInput = 500 * time.Millisecond
 )
 
 // lingerBackoff is the interval at which a closed stream polls for progress.
@@ -64,9 +62,6 @@ func (c *Conn) linger() {
 			return
 		}
 	}
-	if !c.usesReceipts && c.host.isStopped() {
-		c.waive() // after GOODBYE, the peer resets a stream that its application closes
-	}
 }
 
 // continues reports whether the socket has to stay open.
@@ -74,8 +69,7 @@ func (l *lingerer) continues() bool {
 	l.mu.Lock()
 	isFlushing, isReleased := l.writes.flushing, l.released
 	isLeaving := l.host.isStopped() || l.hasPeerLeft
-	mayBeAnswered := !l.in.ended || l.isFinished && !l.usesReceipts && !l.writes.hasSocketFailed
-	awaitsPeer := l.awaitsPeer() && mayBeAnswered && !l.hasReportedFailure && (l.isFinished || l.isBlind)
+	awaitsPeer := l.awaitsPeer() && !l.in.ended && !l.hasReportedFailure && (l.isFinished || l.isBlind)
 	l.mu.Unlock()
 	if isReleased {
 		return false
@@ -92,10 +86,9 @@ func (l *lingerer) continues() bool {
 		}
 		return l.awaitsAnswer()
 	}
-	// On a stream with records, a peer that only reads still sends its end record. A reset is the
-	// right answer only to data.
+	// A peer that only reads still sends its end record. A reset is the right answer only to data.
 	isUrgent := isLeaving || l.isPeerSending()
-	awaitsEndRecord := l.records != nil && !l.in.ended && !isUrgent
+	awaitsEndRecord := !l.in.ended && !isUrgent
 	timeout := lingerTimeout
 	switch {
 	case isSent && !awaitsEndRecord:
@@ -126,16 +119,12 @@ func (l *lingerer) awaitsAnswer() bool {
 	if mayBeEvicted && !l.isPeerSending() {
 		l.host.advance(l.slot, stageDelivered)
 	}
-	timeout := lingerTimeout
-	if l.in.ended {
-		timeout = l.host.cfg.Expired + l.host.cfg.Timeout // only the session can still show a failure
-	}
 	isFlooded := l.in.bytes > maxDiscarded
 	switch {
 	case isSmall && (isFlooded || l.isPeerSending() && l.in.lastAt.Sub(l.beganAt) >= l.host.cfg.Timeout):
 		l.waive() // the path works, so the data has arrived
 	case isFlooded || time.Since(l.beganAt) >= maxLinger:
-	case min(time.Since(l.progressAt), time.Since(l.in.lastAt)) >= timeout:
+	case min(time.Since(l.progressAt), time.Since(l.in.lastAt)) >= lingerTimeout:
 		l.waiveIfIdle()
 	default:
 		return true
@@ -146,29 +135,15 @@ func (l *lingerer) awaitsAnswer() bool {
 // awaitsLastAnswer reports whether to keep waiting for the peer while one of the nodes leaves.
 func (l *lingerer) awaitsLastAnswer() bool {
 	l.mu.Lock()
-	answeredAt := l.goodbyeAnsweredAt
 	hasSessionEnded := l.hasPeerLeft || l.host.haveSessionsEnded.Load()
 	isFinished := l.isFinished
-	hasBacklog := l.writes.flushing // which the kernel cannot deliver once the socket is closed
 	l.mu.Unlock()
-	// A peer cannot write after GOODBYE, so it can no longer make this host reset the connection.
-	seesProgress := l.usesReceipts && !l.isRelayed // see progressMark
-	awaitsReceipt := seesProgress || l.usesReceipts && isFinished
-	if !awaitsReceipt && !hasBacklog && !answeredAt.IsZero() {
-		quiet := lateInput
-		if l.isPeerSending() {
-			quiet = urgentTimeout
-		}
-		if l.in.ended || min(time.Since(answeredAt), time.Since(l.in.lastAt)) >= quiet {
-			l.waive()
-			return false
-		}
-	}
 	if !hasSessionEnded {
 		return true // the peer may not have read GOODBYE yet
 	}
 	l.leftAt = cmp.Or(l.leftAt, time.Now())
 	idle := time.Since(l.leftAt)
+	seesProgress := !l.isRelayed // see progressMark
 	if seesProgress && idle < maxLinger {
 		idle = min(idle, time.Since(l.in.lastAt))
 	}

@@ -10,8 +10,8 @@ import (
 // maxLosses is how many streams with unconfirmed data a Host remembers, and lists in an error.
 const maxLosses = 8
 
-// lossLogInterval is the minimum time between two warnings about the same peer and port.
-const lossLogInterval = 10 * time.Second
+// warningInterval is the minimum time between two warnings about the same thing.
+const warningInterval = 10 * time.Second
 
 // loss is a stream that ended before its data was confirmed, although the application had closed it
 // without an error.
@@ -34,16 +34,10 @@ func (c *Conn) isDataInFlight() bool {
 }
 
 // awaitsPeer reports whether only the peer can show that the data has arrived, and has not done so.
-// A peer without receipts shows it by ending its direction after the last write. It requires mu.
+// It requires mu.
 func (c *Conn) awaitsPeer() bool {
-	w := &c.writes
-	switch {
-	case w.total == 0 || c.isWaived:
-		return false
-	case c.usesReceipts:
-		return (c.isRelayed || c.isBlind) && !c.reads.tail.isReceipt()
-	}
-	return c.isBlind && w.beforeInputEnded < w.total
+	needsPeer := c.isRelayed || c.isBlind
+	return needsPeer && c.writes.total > 0 && !c.isWaived && !c.reads.tail.isReceipt()
 }
 
 // waive stops expecting an answer from the peer.
@@ -61,10 +55,9 @@ func (c *Conn) waiveIfIdle() {
 	c.isWaived = c.isWaived || !c.needsReceipt()
 }
 
-// needsReceipt reports whether much data may still be on this host, and the peer has receipts to confirm
-// it. It requires mu.
+// needsReceipt reports whether much data may still be on this host. It requires mu.
 func (c *Conn) needsReceipt() bool {
-	return c.isBlind && c.usesReceipts && c.writes.total > smallOutput
+	return c.isBlind && c.writes.total > smallOutput
 }
 
 // isUnconfirmed reports whether written data may be lost if the socket is closed now, and no error
@@ -95,7 +88,7 @@ func (h *Host) recordLoss(s *slot) {
 	case len(h.losses) == maxLosses:
 		h.losses = slices.Delete(h.losses, 0, 1)
 	}
-	if l.at.Sub(l.loggedAt) >= lossLogInterval {
+	if l.at.Sub(l.loggedAt) >= warningInterval {
 		l.loggedAt = l.at
 		h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has left, is not reading, or is unreachable",
 			"peer", l.peer, "port", l.port)

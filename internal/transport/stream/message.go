@@ -19,11 +19,11 @@ const (
 	// maxProofs limits the passphrase proofs in a request or reply, in bytes.
 	maxProofs = 2 * curve.ProofSize
 
-	// endMarks negotiates end records without security, and receipts on a relayed stream. The client
-	// offers it like a cipher, which released servers ignore. The server sets it as a bit in its choice.
+	// endMarks announces end records without security, and receipts on a relayed stream. The client
+	// offers it like a cipher, and the server sets it as a bit in its choice. Both ends require it.
 	endMarks = 0x80
-	// A client offers knowsReceipts if it can use receipts without a relay, and also wantsReceipts if its
-	// socket is blind. The server sets withReceipts in its choice if either socket is, and blindServer for its own.
+	// knowsReceipts, which the server requires, announces receipts without a relay. A client also offers wantsReceipts
+	// if its socket is blind. The server sets withReceipts in its choice if either socket is, and blindServer for its own.
 	knowsReceipts = 0x81
 	wantsReceipts = 0x82
 	withReceipts  = 0x40
@@ -52,7 +52,8 @@ const (
 	statusMayNotServe
 	statusUnauthorized
 	statusUnknownPeer
-	statusTooMany // never sent, because released clients do not know it: the server closes the connection
+	statusTooMany  // never sent, because clients of 0.9.0 do not know it: the server closes the connection
+	statusOutdated // the client lacks endMarks or knowsReceipts
 )
 
 // reply is the server's part of the handshake. A refusal has only a status.

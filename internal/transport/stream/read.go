@@ -35,14 +35,12 @@ type drain struct {
 	timer   *time.Timer
 }
 
-// Read reads data from the peer. If the stream has records, it returns io.EOF only if the peer's
-// application has called Close or CloseWrite.
+// Read reads data from the peer. It returns io.EOF only if the peer's application has
+// called Close or CloseWrite.
 func (c *Conn) Read(p []byte) (n int, err error) {
 	c.readTurn.Lock()
 	defer c.readTurn.Unlock()
-	if c.records == nil {
-		n, err = c.readSocket(p)
-	} else if err = c.checkRead(); err == nil {
+	if err = c.checkRead(); err == nil {
 		n, err = c.input.read(p, c.records, c.readSocket)
 		if errors.Is(err, record.ErrInvalid) || errors.Is(err, record.ErrTooLarge) {
 			c.abort(err)
@@ -61,7 +59,6 @@ func (c *Conn) readFailed(err error) {
 	isLocal := c.closed || c.lingering
 	switch {
 	case err == io.EOF:
-		c.noteEnd()
 		c.reads.isComplete = true
 	case !isDeadline(err) && !isLocal:
 		c.hasReportedFailure = true
@@ -136,24 +133,15 @@ func (c *Conn) noteInput(got []byte, err error) {
 		c.reads.tail.add(got)
 	}
 	if err == io.EOF {
-		c.noteEnd()
 		c.reads.hasEnded = true
 	}
 }
 
-// noteEnd records the first sign that the input has ended. It requires mu.
-func (c *Conn) noteEnd() {
-	if !c.reads.isComplete && !c.reads.hasEnded && !c.writes.hasSocketFailed {
-		c.writes.beforeInputEnded = c.writes.total
-	}
-}
-
-// noteGoodbye records that the peer is closing. One without receipts will not confirm anything more.
+// noteGoodbye records that the peer is closing.
 func (c *Conn) noteGoodbye() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hasPeerSaidGoodbye = true
-	c.isWaived = c.isWaived || !c.usesReceipts
 }
 
 // peerLeft ends the stream of a peer that has exited, and that may still be delivering its data.

@@ -37,11 +37,6 @@ type writeState struct {
 	total         int64 // bytes that Write was called with
 	unsent        int   // bytes of the backlog that the socket has not accepted, even if it has failed
 	trailer       int   // bytes of the end record and the receipt
-
-	beforeInputEnded int64 // total when the peer ended its direction
-	// hasSocketFailed is true once flush has received an error. A socket reports a reset only once, so
-	// a later EOF does not show that the peer has ended its direction.
-	hasSocketFailed bool
 }
 
 // Write sends p to the peer. It blocks while the peer's application does not read. After a
@@ -52,11 +47,7 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	if err := c.beginWrite(len(p)); err != nil {
 		return 0, c.opError("write", err)
 	}
-	if c.records == nil && c.hasExactWrites {
-		n, err = c.socket.Write(p)
-	} else {
-		n, err = c.writeBatches(p)
-	}
+	n, err = c.writeBatches(p)
 	if err != nil {
 		err = c.writeFailed(err)
 	}
@@ -97,11 +88,8 @@ func (c *Conn) writeBatches(p []byte) (n int, _ error) {
 	return n, nil
 }
 
-// seal returns batch as it is sent, using buf if the stream has records.
+// seal appends the records of batch to buf.
 func (c *Conn) seal(buf, batch []byte) []byte {
-	if c.records == nil {
-		return batch
-	}
 	for at := 0; at < len(batch); at += recordPayload {
 		buf = c.records.Seal(buf, batch[at:min(len(batch), at+recordPayload)])
 	}
@@ -207,7 +195,6 @@ func (c *Conn) flush() {
 		if err != nil {
 			w.backlog = nil
 			w.cut = true
-			w.hasSocketFailed = true
 			if w.err == nil {
 				w.err = err
 			}

@@ -46,7 +46,7 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 	if err := cfg.confine(); err != nil {
 		return err
 	}
-	a := &agent{cfg: cfg, log: cfg.Logger, secret: signer{token: cfg.Token, nonce: rand.Text()}, last: map[zre.ID]uint64{}}
+	a := &agent{cfg: cfg, log: cfg.Logger, secret: newSigner(cfg.Token, rand.Text()), last: map[zre.ID]uint64{}}
 	node := cfg.Node
 	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce, wordsHeader, "1")
 	node.Groups = append([]string{groupPrefix + cfg.Team}, node.Groups...)
@@ -126,12 +126,7 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 			a.end("the controller has left: " + ev.Reason)
 		}
 	case zyre.Whisper:
-		secret := a.secret // released controllers sign with the token as it was typed
-		e, body, err := secret.open(ev.Peer, a.node.ID(), ev.Frames)
-		if errors.Is(err, errForged) {
-			secret = secret.normalized()
-			e, body, err = secret.open(ev.Peer, a.node.ID(), ev.Frames)
-		}
+		e, body, err := a.secret.open(ev.Peer, a.node.ID(), ev.Frames)
 		switch {
 		case err != nil:
 			a.refuse(ev.Peer, err.Error())
@@ -141,15 +136,15 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 			a.refuse(ev.Peer, "this agent has reached its limit of controllers: restart it")
 		default:
 			a.last[ev.Peer] = e.N
-			a.handle(ev.Peer, secret, e, body)
+			a.handle(ev.Peer, e, body)
 		}
 	}
 }
 
 // handle carries out a signed message of a controller.
-func (a *agent) handle(from zre.ID, secret signer, e envelope, body []byte) {
+func (a *agent) handle(from zre.ID, e envelope, body []byte) {
 	if e.Kind == kindClaim {
-		a.claim(from, secret, e)
+		a.claim(from, e)
 		return
 	}
 	if a.run == nil || a.run.controller != from || a.run.id != e.Run {
@@ -173,8 +168,8 @@ func (a *agent) handle(from zre.ID, secret signer, e envelope, body []byte) {
 }
 
 // claim begins a run, if there is none.
-func (a *agent) claim(from zre.ID, secret signer, e envelope) {
-	p := newAgentRun(a, from, secret, e.Run)
+func (a *agent) claim(from zre.ID, e envelope) {
+	p := newAgentRun(a, from, e.Run)
 	if a.run != nil {
 		p.answer(e.Ask, nil, errors.New("the agent is busy with another run"))
 		a.parts.Go(p.abandon)

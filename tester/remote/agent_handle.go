@@ -53,10 +53,7 @@ type reply struct {
 }
 
 func newAgentHandle(node *zyre.Node, l *ledger.Ledger, planned *participants, token string, ev *zyre.Event) *agentHandle {
-	secret := signer{token: token, nonce: ev.Headers[nonceHeader]}
-	if ev.Headers[wordsHeader] != "" {
-		secret = secret.normalized()
-	}
+	secret := newSigner(token, ev.Headers[nonceHeader])
 	return &agentHandle{
 		node: node, ledger: l, participants: planned, id: ev.Peer, name: ev.Headers[agentHeader], run: rand.Text(),
 		secret: secret, waiting: map[int]chan reply{}, sources: map[uint32]*ledger.Source{},

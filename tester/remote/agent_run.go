@@ -20,7 +20,6 @@ const endTimeout = 20 * time.Second
 type agentRun struct {
 	a          *agent
 	controller zre.ID
-	secret     signer // signs as the controller does
 	id         string
 	ctx        context.Context // ends with the run
 	stop       context.CancelFunc
@@ -45,9 +44,9 @@ type nodeProcess struct {
 	out actor.Sink
 }
 
-func newAgentRun(a *agent, controller zre.ID, secret signer, id string) *agentRun {
+func newAgentRun(a *agent, controller zre.ID, id string) *agentRun {
 	p := &agentRun{
-		a: a, controller: controller, secret: secret, id: id, homes: map[string]actor.Home{}, procs: map[string]*nodeProcess{},
+		a: a, controller: controller, id: id, homes: map[string]actor.Home{}, procs: map[string]*nodeProcess{},
 		roster: roster{nodes: map[string]*rosterNode{}},
 	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
@@ -67,7 +66,7 @@ func (p *agentRun) send(e envelope, body []byte) {
 	p.n++
 	e.Run = p.id
 	e.N = p.n
-	frames, err := p.secret.seal(p.a.node.ID(), p.controller, e, body)
+	frames, err := p.a.secret.seal(p.a.node.ID(), p.controller, e, body)
 	if err == nil {
 		err = p.a.node.Whisper(p.ctx, p.controller, frames...)
 	}

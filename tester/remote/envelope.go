@@ -15,7 +15,7 @@ import (
 const (
 	agentHeader = "X-TESTER-AGENT" // the name
 	nonceHeader = "X-TESTER-NONCE" // random for each process
-	wordsHeader = "X-TESTER-WORDS" // 1 if the agent accepts a signature with the words of its token
+	wordsHeader = "X-TESTER-WORDS" // always 1, or a controller of 0.9.0 would not normalize its token
 	groupPrefix = "TESTER."        // followed by the team
 )
 
@@ -51,15 +51,15 @@ type envelope struct {
 // errForged is the error of open for a message without a valid signature.
 var errForged = errors.New("remote: the message is not signed with the team's token")
 
-// normalized returns a signer with a normalized token, so that it does not matter how the token was typed or saved.
-func (s signer) normalized() signer { return signer{textfile.Token(s.token), s.nonce} }
-
 // signer signs the messages between a controller and an agent. nonce belongs to the
 // agent's process, so messages cannot be replayed to its next process.
 type signer struct {
 	token string
 	nonce string
 }
+
+// newSigner normalizes the token, so that it does not matter how it was typed or saved.
+func newSigner(token, nonce string) signer { return signer{textfile.Token(token), nonce} }
 
 func (s signer) mac(from, to zre.ID, head, body []byte) []byte {
 	m := hmac.New(sha256.New, []byte(s.token))

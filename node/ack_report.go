@@ -65,7 +65,7 @@ func (p *peer) scheduleAck(at mono.Time, ticks *tickSchedule) {
 
 // Streamed completes a call of Stream for the link in, whose messages had bytes of content in total. It
 // may acknowledge them. Without it, the engine acknowledges only at its ticks, which limits throughput.
-func (e *Engine) Streamed(now mono.Time, in Link, bytes int, fx *Effects) {
+func (e *Engine) Streamed(now Time, in Link, bytes int, fx *Effects) {
 	if p := e.links.sessionPeer(in); p != nil {
 		e.oweAck(now, p, 0, bytes)
 		e.reportIfDue(now, p, fx)

@@ -32,7 +32,7 @@ func (c *aliveCheck) answer(now mono.Time) {
 // Call it repeatedly until isDecided is true. The state is then Ready if the peer has passed a check at
 // the time since or later, Silent, or Exit if it is not connected. However often it is called, it sends
 // a peer at most ten PINGs per second, and none while one is unanswered.
-func (e *Engine) CheckAlive(now mono.Time, id zre.ID, since mono.Time, fx *Effects) (state State, isDecided bool) {
+func (e *Engine) CheckAlive(now Time, id zre.ID, since Time, fx *Effects) (state State, isDecided bool) {
 	if id == e.cfg.ID {
 		return Ready, true
 	}

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -46,7 +44,7 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 // returns their number n. It accepts only messages that are a single frame of up to 255
 // bytes. The caller must send those n messages on link before anything else, numbered from first.
 // It must pass the remaining messages to AppendAll, Append or Do.
-func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
+func (e *Engine) AppendAll(now Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
 	if !e.mayAppend(p) || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
@@ -76,7 +74,7 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 
 // Appended returns the encoded messages of the last call, which must be a successful Append or AppendAll.
 // The result is like Send.Wire, and may be nil.
-func (e *Engine) Appended() *backlog.Wire {
+func (e *Engine) Appended() *Wire {
 	if e.appended.Msgs == 0 {
 		return nil
 	}

@@ -30,7 +30,7 @@ type barrierWait struct {
 // Call isPassed several times a second until it returns true. It gives up on a peer that sends nothing for 2 s,
 // or no answer for Config.Expired. Neither timeout runs while isBehind reports that the application has unread
 // events, for up to 5 minutes in total, because the answer may then be held up by backpressure.
-func (e *Engine) Barrier(since mono.Time, group string) (isPassed func(now mono.Time, isBehind bool, fx *Effects) bool) {
+func (e *Engine) Barrier(since Time, group string) (isPassed func(now Time, isBehind bool, fx *Effects) bool) {
 	var waits []*barrierWait
 	for _, p := range e.peers.sorted {
 		if group == "" || slices.Contains(p.profile.groups, group) {
@@ -71,7 +71,7 @@ func (e *Engine) passesBarrier(now, caughtUp mono.Time, w *barrierWait, fx *Effe
 
 // Echo is like Barrier for one peer, but never gives up. The first call of isAnswered sends the PING. Its result is
 // true only once the answer has arrived, or if the peer does not answer PINGs at all.
-func (e *Engine) Echo(id zre.ID) (isAnswered func(now mono.Time, fx *Effects) bool) {
+func (e *Engine) Echo(id zre.ID) (isAnswered func(now Time, fx *Effects) bool) {
 	w := &barrierWait{peer: e.peers.get(id)}
 	return func(now mono.Time, fx *Effects) bool {
 		return !e.stopping && w.peer != nil && !w.peer.removed && e.isAnswered(now, w, fx)

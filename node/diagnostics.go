@@ -23,11 +23,11 @@ type Known struct {
 	Refused bool     // it belongs to another cluster
 	Cluster string   // from its HELLO; "" for none
 
-	Helloed    bool      // its HELLO has arrived: it can reach this node
-	Connected  bool      // our mailbox is open: this node can reach it
-	Unanswered int       // our HELLOs without an answer, 3 at most
-	Greeted    mono.Time // when our last HELLO was sent; negative if none was
-	Attempt    Attempt   // if Out is not Direct, the last attempt to dial the peer directly
+	Helloed    bool    // its HELLO has arrived: it can reach this node
+	Connected  bool    // our mailbox is open: this node can reach it
+	Unanswered int     // our HELLOs without an answer, 3 at most
+	Greeted    Time    // when our last HELLO was sent; negative if none was
+	Attempt    Attempt // if Out is not Direct, the last attempt to dial the peer directly
 
 	Out, In Path       // the paths of our mailbox, and of the peer's connection to our inbox
 	From    netip.Addr // the source address of that connection; invalid if there is none, or if it is relayed
@@ -36,18 +36,18 @@ type Known struct {
 // Source is an address that beacons came from, with the time of the last one.
 type Source struct {
 	Addr netip.AddrPort
-	Last mono.Time
+	Last Time
 }
 
 // Attempt is the state of the dials to a peer or a static endpoint.
 type Attempt struct {
 	Dialling bool // a dial is in progress
-	Since    mono.Time
+	Since    Time
 	Targets  []string // endpoints of the current dial, or of the last one
 
 	// The last dial that failed. Failed is "" if none has, or if a later one succeeded.
 	Failed   string
-	FailedAt mono.Time
+	FailedAt Time
 	Refused  bool  // every address refused the connection
 	Err      error // Lost.Err
 }

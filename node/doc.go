@@ -5,7 +5,7 @@
 // reached) and passes on the application's commands with Do (join, leave, whisper, shout, connect,
 // stop). Both return Effects for the driver to perform: dial, send, deliver to the application,
 // close. Next returns the time of the next Tick. Package zyre is the production driver, and package
-// tester is the simulator's.
+// tester is the simulator's. The example is a third one, which needs no sockets.
 //
 // A link is one connection. A peer's mailbox is the link on which this node sends to it, and the
 // inbox is the port on which this node accepts links. A peer has entered once it is connected in
@@ -13,7 +13,7 @@
 // sends to an inbox before the handshake, to use the connection for something else, such as relaying.
 //
 // To read the code, start with session.go, which describes the states of a session (dialing, open,
-// resuming, changing paths and closed), and leads to the file for each transition.
+// resuming and closed), and leads to the file for each transition.
 //
 // Engine routes the inputs, keeps the peer table, and runs the sessions. The other rules are in state
 // machines that cannot reach Engine, which acts on their results. They keep their own tables, and
@@ -37,7 +37,10 @@
 //   - Make one call at a time. Nothing here is safe for concurrent use.
 //   - The argument now must never decrease.
 //   - Perform the effects in the order of their fields: Dials, Callbacks, Sends, Events, Closes,
-//     Moves, Beacons. So HELLO follows its dial, and a link is closed after its last message.
+//     Moves, Stalls, Beacons, RequestsBeacons, PingedLinks, Lapses, Notes. So HELLO follows its dial,
+//     and a link is closed after its last message. Then call Effects.Reset. The smallest driver performs
+//     only Dials, Sends, Events and Closes.
+//   - Answer each Dial with Up or Lost, and each Send with Wrote.
 //   - Queue all Sends of one link in the order in which they were returned, over all calls. The
 //     engine assigns sequence numbers and never skips one.
 //   - Never use a link number twice. The engine numbers the links that it dials (odd), and the
@@ -57,10 +60,7 @@
 // more arrives within zyre.Config.Expired. The same happens after about that time if two nodes keep
 // reconnecting, but no message gets through.
 //
-// go-zyre before 0.2.0 and third-party implementations count only complete messages as activity, so they
-// disconnect a sender whose message takes longer than their timeout to arrive. The sender finds out
-// from the EXIT event or from Close.
-//
-// Senders that run a release before 0.3.0 cannot tell a slow receiver from a stalled one. Their calls are
-// delayed by the backlog, and they may disconnect the receiver.
+// Third-party implementations count only complete messages as activity, so they disconnect a sender
+// whose message takes longer than their timeout to arrive. The sender finds out from the EXIT event or
+// from Close.
 package node

@@ -169,7 +169,7 @@ func checkPeriods(cfg *Config) error {
 }
 
 // Start sends the first beacon and dials the static endpoints.
-func (e *Engine) Start(now mono.Time, fx *Effects) {
+func (e *Engine) Start(now Time, fx *Effects) {
 	e.ticks.last = now
 	e.beaconClock.start(now)
 	e.leaves.startListening(now)
@@ -189,10 +189,10 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 func (e *Engine) Stopped() bool { return e.stopped }
 
 // Next returns the time at which the engine needs its next Tick. Any other call may change it.
-func (e *Engine) Next() mono.Time { return e.ticks.next }
+func (e *Engine) Next() Time { return e.ticks.next }
 
 // Step handles an input. It cannot fail: a peer's protocol error causes a Close.
-func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
+func (e *Engine) Step(now Time, in Input, fx *Effects) {
 	switch {
 	case e.stopped:
 		return
@@ -265,7 +265,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 
 // Do executes a command. If it returns an error, the command had no effect, except as documented
 // for ShoutLatest.
-func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
+func (e *Engine) Do(now Time, c Command, fx *Effects) error {
 	if stop, ok := c.(*StopNode); ok && e.acceptsStop(stop) {
 		if stop.Flush && !stop.Now {
 			e.startFlush(now, stop, fx)

@@ -12,7 +12,7 @@ import (
 // This file connects the engine to leafState.
 
 // Leaves reports how far the discovery of leaves, or by a leaf, has come.
-func (e *Engine) Leaves(now mono.Time) LeafStatus { return e.leaves.status(now, e.peers.sorted) }
+func (e *Engine) Leaves(now Time) LeafStatus { return e.leaves.status(now, e.peers.sorted) }
 
 // tickLeafCount sends the number of leaves to all of them, if that is due.
 func (e *Engine) tickLeafCount(now mono.Time, fx *Effects) {

@@ -78,7 +78,7 @@ func (h *heldShouts) throughLastOwn() int {
 
 // Marks returns a mark for each peer that has not confirmed all of the application's whispers and shouts.
 // It ignores the messages of the library's layers, unless they have a WhisperTo.Batch.
-func (e *Engine) Marks(now mono.Time) (marks []*Mark) {
+func (e *Engine) Marks(now Time) (marks []*Mark) {
 	for _, p := range e.peers.sorted {
 		if !p.visible() || p.mailbox == nil || !p.owesConfirmation(p.mailbox) {
 			continue
@@ -94,7 +94,7 @@ func (e *Engine) Marks(now mono.Time) (marks []*Mark) {
 }
 
 // MarkWhisper returns a mark for the message that the last command, a successful WhisperTo, has queued.
-func (e *Engine) MarkWhisper(now mono.Time, to zre.ID) *Mark {
+func (e *Engine) MarkWhisper(now Time, to zre.ID) *Mark {
 	p := e.peers.get(to)
 	if p == nil || !p.visible() {
 		return &Mark{Peer: to, outcome: &sessionOutcome{hasEnded: true}, number: 1}
@@ -149,7 +149,7 @@ func (m *Mark) IsLost() bool {
 //
 // unconfirmed may be nil. Otherwise, it returns the bytes on a link that TCP has not acknowledged, which
 // decide for a third-party peer that has never answered a PING.
-func (e *Engine) Confirm(now mono.Time, m *Mark, unconfirmed func(Link) int, fx *Effects) (isDecided, isLost bool) {
+func (e *Engine) Confirm(now Time, m *Mark, unconfirmed func(Link) int, fx *Effects) (isDecided, isLost bool) {
 	if m.outcome.hasEnded {
 		return true, m.IsLost()
 	}
@@ -193,7 +193,7 @@ func (m *Mark) isPingAnswered() bool {
 // HasStoppedReading reports whether the peer of a lossless session has been reachable for Config.SlowPeer
 // after since, without any progress. Its session does not end then, unless our queue has stalled too. To
 // notice outages, HasStoppedReading must be called several times a second.
-func (e *Engine) HasStoppedReading(now mono.Time, id zre.ID, since mono.Time) bool {
+func (e *Engine) HasStoppedReading(now Time, id zre.ID, since Time) bool {
 	p := e.peers.get(id)
 	return p != nil && p.visible() && p.hasStoppedReading(now, since, e.cfg)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -20,7 +19,7 @@ type PeerInfo struct {
 	Groups      []string // sorted
 	State       State
 	RTT         time.Duration // round-trip latency, measured by the last PING or handshake
-	LastHeard   mono.Time
+	LastHeard   Time
 	QueuedMsgs  int // not yet accepted by the network
 	QueuedBytes int
 	Path        Path   // the less direct one of the two directions

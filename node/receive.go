@@ -104,7 +104,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 // peer, starting at the sequence number first. The caller creates the events itself, using the
 // returned ID and name, and then calls Streamed. If ok is false, Stream has had no effect, and the caller must pass a Read
 // to Step instead.
-func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID, name string, ok bool) {
+func (e *Engine) Stream(now Time, in Link, first uint16, n int) (id zre.ID, name string, ok bool) {
 	l := e.links.inbound[in]
 	if l == nil || l.peer == nil || e.stopping || now >= e.ticks.next {
 		return zre.ID{}, "", false

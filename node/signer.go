@@ -17,7 +17,7 @@ func (p *peer) useToken(token uint64) {
 
 // SignPreamble completes a preamble for the peer to: it sets From, Counter and MAC. It reports
 // false if this node has no session with that peer.
-func (e *Engine) SignPreamble(to zre.ID, m *preamble.Preamble) bool {
+func (e *Engine) SignPreamble(to zre.ID, m *Preamble) bool {
 	p := e.peers.get(to)
 	if p == nil || p.token == 0 {
 		return false
@@ -30,7 +30,7 @@ func (e *Engine) SignPreamble(to zre.ID, m *preamble.Preamble) bool {
 }
 
 // VerifyPreamble reports whether m was signed by the peer m.From, and is not a replay.
-func (e *Engine) VerifyPreamble(m *preamble.Preamble) bool {
+func (e *Engine) VerifyPreamble(m *Preamble) bool {
 	p := e.peers.get(m.From)
 	if p == nil {
 		return false

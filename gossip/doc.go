@@ -51,8 +51,7 @@
 // "observed". The value is "ID,address", with the local address of the connection, or empty if
 // the leaf is not a node. The hub answers with such a HELLO, whose value is empty.
 //
-// Peers try both the published and the observed endpoint. CZMQ and older go-zyre releases do not
-// support the observed one.
+// Peers try both the published and the observed endpoint. CZMQ does not support the observed one.
 //
 // # States of a tuple
 //

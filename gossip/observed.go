@@ -11,8 +11,7 @@ import (
 
 // This file implements observed endpoints: see the package comment. They are negotiated because
 // the extra tuple would harm others. C Zyre dials the value of every tuple, whatever its key, and
-// its second connection would replace the first. Earlier releases of this library keep a tuple
-// whose key is not an ID for as long as their hub is connected, so their table would fill up.
+// its second connection would replace the first.
 
 const (
 	observedExtension = "observed"  // the key of a HELLO that announces the extension

@@ -15,21 +15,18 @@ type peer struct {
 	key        curve.Key   // authenticated by CURVE; zero with NULL
 	membership *membership // nil unless Curve.Authorize let it in
 	diverts    bool        // it has announced Config.Divert
-	acks       bool        // it has announced acksProperty
+	acks       bool        // it has announced Config.Acks
 	leaf       bool        // it has announced Config.Leaf
 }
 
 const (
 	socketProperty   = "Socket-Type"
 	identityProperty = "Identity"
-
-	// acksProperty accompanies divertProperty. A node refuses an inbox that announces an identity
-	// without it, and a node of 0.9.0 needs it to offer a lossless session.
-	acksProperty = "X-Zyre-Acks"
-	leafProperty = "X-Zyre-Leaf"
+	acksProperty     = "X-Zyre-Acks"
+	leafProperty     = "X-Zyre-Leaf"
 )
 
-// PeerAcks reports whether the peer is the inbox of a node that can acknowledge messages.
+// PeerAcks reports whether the peer has announced Config.Acks.
 func (c *Conn) PeerAcks() bool { return c.peer.acks }
 
 // PeerLeaf reports whether the peer has announced Config.Leaf.
@@ -48,6 +45,8 @@ func appendMetadata(dst []byte, c *Config) []byte {
 	}
 	if c.Divert != nil {
 		dst = appendProperty(dst, divertProperty, divertVersion)
+	}
+	if c.Acks {
 		dst = appendProperty(dst, acksProperty, "1")
 	}
 	if c.Leaf {

@@ -137,6 +137,7 @@ func TestDialsZMTP2Router(t *testing.T) {
 // A connection that breaks in the handshake looks like an older ROUTER, but a node must still get ZMTP 3.
 func TestABrokenHandshakeDoesNotDowngradeANode(t *testing.T) {
 	inbox := router
+	inbox.Acks = true
 	inbox.Divert = func(nc net.Conn, _ []byte) { nc.Close() }
 	accepted := make(chan *Conn, 2)
 	l, err := Listen(within(t), "127.0.0.1:0", inbox, func(c *Conn) { accepted <- c })

@@ -12,9 +12,10 @@ import (
 )
 
 // Two leaves never connect. Normally they do not learn of each other, because they send no beacons and
-// nobody passes their addresses on. But a relay or gossip node of an earlier release does, and so may a
-// user. A leaf's inbox therefore identifies itself in READY, and a leaf that has dialed it hangs up
-// before HELLO. leaf_count.go and leaf_spread.go keep many leaves from dialing one node concurrently.
+// nobody passes their addresses on. But a user may configure one as a static peer, and
+// a relay or gossip node may be faulty. A leaf's inbox therefore identifies itself in READY, and a leaf
+// that has dialed it hangs up before HELLO. leaf_count.go and leaf_spread.go keep many leaves from
+// dialing one node concurrently.
 
 const (
 	// leafRetryDelay is the time until a leaf dials a static endpoint again at which it has found a leaf.

@@ -73,7 +73,7 @@ func (l *leafState) noteCount(now mono.Time, p *peer, count int, peers []*peer) 
 	switch {
 	case !l.cfg.Leaf:
 		l.arrivals.Update(now, count, l.connected)
-	case p.isLossless(): // earlier releases announce nothing, which does not mean that there are no leaves
+	case p.isLossless(): // third-party peers announce nothing, which does not mean that there are no leaves
 		l.meshSize = announcedLeaves(peers)
 	}
 	l.allowForCrowd(now, p)

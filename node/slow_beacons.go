@@ -89,7 +89,8 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 }
 
 // isPromptGateway reports whether p has entered, and was not found by a slow beacon that it happened to send. If
-// it was, the mesh may run 0.7.0, whose nodes do not answer requests. Only a later beacon tells the difference.
+// it was, our requests may have been lost, so that other gateways have not answered. Only a later beacon tells
+// the difference.
 func (p *peer) isPromptGateway() bool {
 	hasRepeated := func(b beaconAddr) bool { return b.lastAt.Sub(b.since) > burstTime }
 	return p.visible() && (len(p.addrs.beacons) == 0 || slices.ContainsFunc(p.addrs.beacons, hasRepeated))

@@ -216,7 +216,7 @@ func TestALowPowerNodeAcknowledgesARareMessageSoon(t *testing.T) {
 	}
 }
 
-// Gateways on 0.7.0 do not answer, so the beacon of one says nothing about the others.
+// Requests can be lost, so the beacon of one gateway says nothing about the others.
 func TestALeafRequestsBeaconsUntilAGatewayRepeatsOne(t *testing.T) {
 	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, Interval: 30 * time.Second, LowPower: true}}
 	const beacon = " heard E0000000 port 5000 from 10.0.0.9"

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-var serviceSeeds = flag.Uint64("services", long.Pick[uint64](2, 24), "number of worlds that TestServiceWorlds plays")
+var serviceSeeds = flag.Uint64("services", long.Pick[uint64](3, 24), "number of worlds that TestServiceWorlds plays")
 
 // TestServiceWorlds plays worlds in which nodes call each other's services.
 func TestServiceWorlds(t *testing.T) {

@@ -227,7 +227,7 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 	}
 }
 
-// Older releases only see the progress of TCP, so the node has to read long before its queue is
+// Third-party peers see only the progress of TCP, so the node has to read long before its queue is
 // half empty.
 func TestReadingResumesBelowTheLimit(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

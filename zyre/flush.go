@@ -29,8 +29,8 @@ const maxLosses = 256
 // must share one caller of Flush, or use [Event.Lost].
 //
 // Flush waits through an outage for as long as the session lasts. It gives up with ErrUnconfirmed on a peer
-// that is reachable, but reads nothing for Config.SlowPeer. Other implementations and releases
-// before 0.4.0 are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up
+// that is reachable, but reads nothing for Config.SlowPeer. Other implementations
+// are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up
 // if the transfer stalls. Such a peer gets its first PING when it enters. Only if it has never answered
 // one, and has had 0.5 to 5 s to do so, is TCP's acknowledgment enough.
 //

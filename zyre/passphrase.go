@@ -7,7 +7,7 @@ import (
 )
 
 // The properties with which one end of a connection proves in the handshake that it knows the
-// passphrase. Released nodes send and check the first one only.
+// passphrase.
 const (
 	proofProperty      = "X-ZYRE-PROOF"       // of the passphrase byte by byte
 	wordsProofProperty = "X-ZYRE-PROOF-WORDS" // of textfile.Passphrase, if that differs
@@ -15,8 +15,8 @@ const (
 
 // passphrase holds the secrets derived from Security.Secret. The same words can be saved in
 // different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with decomposed
-// accents. A node sends a proof for each form: the exact bytes for released nodes with the same
-// file, and the normalized words for all others.
+// accents. A node sends a proof for each form: the exact bytes, which nodes of 0.9.0 expect in
+// the first one and the key of SWIM is derived from, and the normalized words for other files.
 type passphrase struct {
 	exact *curve.MeshSecret
 	words *curve.MeshSecret // nil if normalization changes nothing

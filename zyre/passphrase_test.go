@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// Version 0.1 checks one proof only, of the passphrase byte by byte. Nodes with the same file
-// still connect.
+// Nodes of 0.9.0 expect the first proof to be of the passphrase byte by byte.
 func TestFirstProofUsesTheExactPassphraseBytes(t *testing.T) {
 	const saved = "\ufefffive random words "
 	prover, verifier := newCert(t).PublicKey(), newCert(t).PublicKey()

@@ -25,7 +25,7 @@ import (
 //
 // The network's Dial method connects to a listener that the given peer has opened on its own
 // PeerNetwork. If the peer ID is zero, Dial identifies the peer by the dialed address and port.
-// Dial falls back to plain TCP if the peer runs a release before 0.3.0 or another implementation, or has
+// Dial falls back to plain TCP if the peer runs another implementation, or has
 // no such listener. Dialing the port in Peer.Endpoint connects to the inbox itself.
 //
 // The network's Listen method has two modes. Listen("tcp", address) accepts connections both

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// The inboxes of this network announce no preambles, like those of older releases.
+// The inboxes of this network announce no preambles, like those of third-party implementations.
 func TestDialOfAPeerWithoutStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()

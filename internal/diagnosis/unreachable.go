@@ -87,4 +87,4 @@ const RelayAdvice = "run a node with --relay on a host that both can reach"
 
 // RelayLimits replaces RelayAdvice in a mesh that already has a relay.
 const RelayLimits = "check that both nodes can connect to the same one of the running relays: " +
-	"go-zyre does not forward across two relays, beyond Limits.Relayed and Limits.RelayedPerPeer, or for releases before 0.3.0 and other implementations"
+	"go-zyre does not forward across two relays, beyond Limits.Relayed and Limits.RelayedPerPeer, or for other implementations"

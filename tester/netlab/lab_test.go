@@ -213,8 +213,8 @@ func TestCloseKillsRunningProcesses(t *testing.T) {
 
 func TestNamespaceNamesIdentifyTheOwner(t *testing.T) {
 	o := owner{pid: 4711, started: "99", pidSpace: "4026531836"}
-	if got, ok := ownerOf("zyre-lab-4711-99-3-h12"); !ok || got != (owner{pid: 4711, started: "99"}) {
-		t.Errorf("the name of an earlier release: %v %v", got, ok)
+	if got, ok := ownerOf("zyre-lab-4711-99-3-h12-"); !ok || got != (owner{pid: 4711, started: "99"}) {
+		t.Errorf("a name without a PID namespace: %v %v", got, ok)
 	}
 	if got, ok := ownerOf(o.namespaceName(3, "h12")); !ok || got != o {
 		t.Errorf("%v %v", got, ok)

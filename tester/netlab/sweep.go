@@ -18,8 +18,8 @@ const namePrefix = "zyre-lab-"
 type owner struct {
 	pid     int
 	started string
-	// pidSpace is the number of the PID namespace in which pid counts. It is empty in the names of
-	// earlier releases.
+	// pidSpace is the number of the PID namespace in which pid counts. It is empty if the kernel
+	// has none.
 	pidSpace string
 }
 
@@ -54,11 +54,11 @@ func (o owner) namespaceName(lab int64, part string) string {
 func ownerOf(name string) (owner, bool) {
 	rest, ours := strings.CutPrefix(name, namePrefix)
 	parts := strings.Split(rest, "-")
-	if !ours || len(parts) < 4 || len(parts) > 5 {
+	if !ours || len(parts) != 5 {
 		return owner{}, false
 	}
 	pid, err := strconv.Atoi(parts[0])
-	return owner{pid: pid, started: parts[1], pidSpace: strings.Join(parts[4:], "")}, err == nil && pid > 0
+	return owner{pid: pid, started: parts[1], pidSpace: parts[4]}, err == nil && pid > 0
 }
 
 func (o owner) alive() bool {
@@ -81,7 +81,7 @@ func Sweep(ctx context.Context) error {
 	for line := range strings.Lines(list) {
 		name, _, _ := strings.Cut(strings.TrimSpace(line), " ")
 		o, ours := ownerOf(name)
-		visible := o.pidSpace == self.pidSpace || o.pidSpace == ""
+		visible := o.pidSpace == self.pidSpace
 		if ours && visible && !o.alive() {
 			errs = append(errs, removeNamespace(ctx, name))
 		}

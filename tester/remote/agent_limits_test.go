@@ -51,7 +51,7 @@ func claimed(t *testing.T) *agentRun {
 	cfg := agentConfig("lab", 0)
 	cfg.Process = func(actor.Sink) (*actor.Process, error) { return nil, errors.ErrUnsupported }
 	a := &agent{cfg: cfg, log: slog.New(slog.DiscardHandler), node: zyretest.Start(t, zyre.Config{})}
-	run := newAgentRun(a, zre.ID{1}, signer{}, "run")
+	run := newAgentRun(a, zre.ID{1}, "run")
 	t.Cleanup(run.abandon)
 	return run
 }

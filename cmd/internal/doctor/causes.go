@@ -76,7 +76,7 @@ const (
 	routedAdvice = "Beacons do not cross subnets, NAT or strict firewalls, and one of these probably separates them. " +
 		"Nodes that are not connected miss each other's messages. " +
 		"Run %s with --relay: it introduces them, and forwards their traffic if they have no direct path. Gossip or --peer also works if they can dial each other." + relayLimit
-	relayLimit = " A relay does not help releases before 0.3.0 or other implementations."
+	relayLimit = " A relay does not help other implementations."
 )
 
 // gapAdvice returns the advice about gaps. relay is the name of a node that is connected to both

@@ -56,7 +56,7 @@ func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out 
 	}
 	if silent := len(connectedPeers(report)) - len(peerViews); silent > 0 {
 		out.Linef("")
-		out.Linef("Not checked: the peers of %s. Releases before 0.2.0 and third-party implementations do not report their peers.", counted(silent, "node", "nodes"))
+		out.Linef("Not checked: the peers of %s. Third-party implementations do not report their peers.", counted(silent, "node", "nodes"))
 		out.Linef("Neither do nodes with more than %d peers, or that already report to %d doctors.", diagnosis.MaxViewPeers, diagnosis.MaxDoctors)
 	}
 	return report, nil

@@ -104,11 +104,7 @@ func (v views) conclude(r *zyre.Report, earlier map[gap]gapFacts) {
 			apart = append(apart, facts)
 		}
 	}
-	unseenText := "Peers see nodes that this node does not see"
-	if r.Leaf { // the views of earlier releases include leaves
-		unseenText += ", which is normal only if they are leaves too"
-	}
-	warn(r, "unseen-node", unseenText, "the peer that sees both", unseen)
+	warn(r, "unseen-node", "Peers see nodes that this node does not see", "the peer that sees both", unseen)
 	warn(r, "peers-apart", "Peers of this node do not see each other", "a node on this host", apart)
 }
 

@@ -146,7 +146,7 @@ func (p *proxy) front(ctx context.Context, to target) (*link.Listener, error) {
 		return front, nil
 	}
 	cert := p.siege.certs[hostAt(to.addr.Addr())]
-	cfg := link.Config{Socket: link.Router, Identity: to.identity, Curve: &link.Curve{Cert: cert}, Network: p.Network}
+	cfg := link.Config{Socket: link.Router, Identity: to.identity, Acks: true, Curve: &link.Curve{Cert: cert}, Network: p.Network}
 	switch to.protocol {
 	case protocolZRE:
 		cfg.Divert = func(inner net.Conn, b []byte) { p.divert(inner, b, to.addr, p.filter) }

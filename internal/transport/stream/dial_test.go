@@ -160,9 +160,9 @@ func TestServerChecksTheRequest(t *testing.T) {
 			"for another node":     {ann.cfg.Cert, func(r *request) { r.to = eve.id() }, statusUnauthorized},
 			"proof of the server":  {ann.cfg.Cert, func(r *request) { r.proofs = proofOf(true) }, statusUnauthorized},
 			"port that is closed":  {ann.cfg.Cert, func(r *request) { r.port = 81 }, statusNoListener},
-			"cipher that is known": {ann.cfg.Cert, func(r *request) { r.ciphers = record.Offer{9, 2} }, statusOK},
+			"cipher that is known": {ann.cfg.Cert, func(r *request) { r.ciphers = record.Offer{9, 2, endMarks, knowsReceipts} }, statusOK},
 		} {
-			r := request{from: ann.id(), to: bob.id(), port: 80, ciphers: record.LocalOffer(), proofs: proofOf(false)}
+			r := request{from: ann.id(), to: bob.id(), port: 80, ciphers: append(record.LocalOffer(), endMarks, knowsReceipts), proofs: proofOf(false)}
 			c.change(&r)
 			nc, _ := ann.Open(t.Context(), bob.id())
 			got, err := (&handshake{nc: nc, cert: c.cert, timeout: timeout}).call(bob.cfg.Self.Key, &r)
@@ -170,7 +170,7 @@ func TestServerChecksTheRequest(t *testing.T) {
 				t.Errorf("%s: %+v, %v, want status %d", name, got, err, c.want)
 			}
 		}
-		valid := request{from: ann.id(), to: bob.id(), port: 80, ciphers: record.LocalOffer(), proofs: proofOf(false)}
+		valid := request{from: ann.id(), to: bob.id(), port: 80, ciphers: append(record.LocalOffer(), endMarks, knowsReceipts), proofs: proofOf(false)}
 		noCipher := valid
 		noCipher.ciphers = record.Offer{9}
 		for name, c := range map[string]struct {
@@ -194,8 +194,9 @@ func TestClientChecksTheReply(t *testing.T) {
 	runMesh(t, true, func(t *testing.T, m *testMesh) {
 		ann, bob, _ := m.pair()
 		for want, answer := range map[string]reply{
-			"was not offered": {cipher: 9, proofs: proofOf(true)},
-			"wrong proof":     {cipher: record.AES256GCM, proofs: proofOf(false)},
+			"was not offered": {cipher: 9, marksEnds: true, hasReceipts: true, proofs: proofOf(true)},
+			"wrong proof":     {cipher: record.AES256GCM, marksEnds: true, hasReceipts: true, proofs: proofOf(false)},
+			"upgrade it":      {cipher: record.AES256GCM, hasReceipts: true, proofs: proofOf(true)},
 			"status 99":       {status: 99},
 			"not authorized":  {status: statusUnauthorized},
 			"may not call":    {status: statusMayNotCall},

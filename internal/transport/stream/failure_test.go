@@ -135,7 +135,7 @@ func TestRecordKeysMatchTheSpecification(t *testing.T) {
 		ann, bob, l := m.pair()
 		nc, _ := ann.Open(t.Context(), bob.id())
 		x := &handshake{nc: nc, cert: ann.cfg.Cert, timeout: timeout}
-		r := request{from: ann.id(), to: bob.id(), port: 80, ciphers: record.Offer{2}, proofs: proofOf(false)}
+		r := request{from: ann.id(), to: bob.id(), port: 80, ciphers: record.Offer{2, endMarks, knowsReceipts}, proofs: proofOf(false)}
 		if _, err := x.call(bob.cfg.Self.Key, &r); err != nil {
 			t.Fatal(err)
 		}

@@ -30,7 +30,7 @@ func Greetings(ctx context.Context, w Where, want []zre.ID) ([]Greeting, error) 
 		return nil, err
 	}
 	defer func() { _ = r.Close() }()
-	cfg := link.Config{Socket: link.Router, Identity: zre.AppendIdentity(nil, r.id), Accept: []link.SocketType{link.Dealer}}
+	cfg := link.Config{Socket: link.Router, Identity: zre.AppendIdentity(nil, r.id), Acks: true, Accept: []link.SocketType{link.Dealer}}
 	l, err := link.Listen(ctx, ":0", cfg, g.open)
 	if err != nil {
 		return nil, err

@@ -68,8 +68,8 @@ func (c *Config) checkPlan() error {
 	return nil
 }
 
-// version returns the oldest version of the format that can express p, so that older releases read what
-// they can.
+// version returns the oldest version of the format that can express p, so that as many programs as
+// possible can read it.
 func (p *Plan) version() int {
 	isNew := func(f fault) bool { return f.Kind == Reset || f.Kind == Restart || f.Kind == Power }
 	switch {

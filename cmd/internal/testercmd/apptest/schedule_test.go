@@ -96,8 +96,8 @@ func TestLongTestsOutlastExpiry(t *testing.T) {
 	}
 }
 
-// Long tests reach the random slots and the limits that the short one above does not. The digest is
-// that of release 0.2.0, in which address faults had no end.
+// Long tests reach the random slots and the limits that the short one above does not. The digest leaves
+// out the ends of address faults.
 func TestLongSchedulesDoNotChange(t *testing.T) {
 	digest := crc32.NewIEEE()
 	for seed := range uint64(20) {

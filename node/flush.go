@@ -106,7 +106,7 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 		}
 		waits = true
 		e.ticks.wake(e.flush.deadline(p, e.cfg))
-		if p.canSend() && p.pings.unanswered == 0 {
+		if p.canSend() && p.pings.unanswered == 0 && p.doesPingConfirm() {
 			e.ping(now, p, fx)
 		}
 	}

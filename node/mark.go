@@ -170,7 +170,7 @@ func (e *Engine) Confirm(now Time, m *Mark, unconfirmed func(Link) int, fx *Effe
 		return true, false
 	case !p.isLossless() && now >= p.giveUpAt(m.since, m.allowance, e.cfg), p.hasStoppedReading(now, m.since, e.cfg):
 		return true, true
-	case m.held != nil || !p.canSend():
+	case m.held != nil || !p.canSend() || !p.doesPingConfirm():
 	case p.profile.isGoZyre:
 		e.pingOnce(now, p, fx) // its answer does not wait for ackDelay
 	case m.ping == 0:

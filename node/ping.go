@@ -78,6 +78,9 @@ func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
+// doesPingConfirm reports whether a PING-OK acknowledges the messages before its PING. If not, only a report does.
+func (p *peer) doesPingConfirm() bool { return !p.pings.mayBeStale || !p.isLossless() }
+
 // pingOK handles the answer to a PING. If several are outstanding, only the time of the first is
 // known.
 func (e *Engine) pingOK(now mono.Time, p *peer) {
@@ -86,7 +89,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	}
 	if p.pings.firstAt != mono.Never {
 		p.rtt.measured(now.Sub(p.pings.firstAt))
-		if !p.pings.mayBeStale || !p.isLossless() {
+		if p.doesPingConfirm() {
 			p.acknowledged(now, p.mailbox.ledger.sentAtPing, e.cfg)
 		}
 		p.pings.firstAt = mono.Never

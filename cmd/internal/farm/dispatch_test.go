@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // finish starts job number on w, and ends it as described by a.
@@ -136,5 +137,35 @@ func TestACanceledInputIsNotFinished(t *testing.T) {
 	}
 	if d.input.reachedEOF.Store(true); !d.isFinished() {
 		t.Error("not finished at EOF")
+	}
+}
+
+func TestTheOrderInWhichWorkersAreChosen(t *testing.T) {
+	bestFirst := []*worker{{}, {running: 1}, {rejectedAt: time.Now()}, {isStopping: true}, {isStopping: true, running: 1}}
+	for i, a := range bestFirst {
+		for j, b := range bestFirst {
+			if a.isBetterThan(b) != (i < j) {
+				t.Errorf("worker %d is better than worker %d: %t", i, j, a.isBetterThan(b))
+			}
+		}
+	}
+}
+
+func TestWhichEarlierAttemptsAreReported(t *testing.T) {
+	here := zyre.Peer{ID: zyre.ID{1}}
+	final := &attempt{Result: Result{Worker: here}}
+	for name, c := range map[string]struct {
+		earlier attempt
+		want    bool
+	}{
+		"in doubt, without output":       {attempt{Result: Result{Verdict: InDoubt}}, false},
+		"in doubt, with output":          {attempt{Result: Result{Verdict: InDoubt, Output: Output{textBytes: 1}}}, true},
+		"a missing tool elsewhere":       {attempt{Result: Result{Verdict: Failed}, launch: toolMissing}, false},
+		"the same after output":          {attempt{Result: Result{Verdict: Failed}, launch: toolMissing, hasStdout: true}, true},
+		"a missing tool on that machine": {attempt{Result: Result{Verdict: Failed, Worker: here}, launch: toolMissing}, true},
+	} {
+		if got := c.earlier.isWorthReporting(final); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }

@@ -94,7 +94,8 @@ func (p *peer) releaseKept() {
 		return // the broken connection may still be writing
 	}
 	l := &b.ledger
-	l.kept = l.kept.KeepLast(max(b.unacked(), b.queue.contentMsgs()))
+	queued := b.queue.contentMsgs()
+	l.kept = l.kept.KeepLast(max(b.unacked(), queued))
 }
 
 // isLedgerFull reports whether the next message to p must wait for an acknowledgment. Until then, a

@@ -29,7 +29,7 @@ var fadeMutants = []scripted{
 		`limit*cfg.Expired`, `0*limit*cfg.Expired`, denseFades + "light",
 	}, {
 		"fade-relay-reports-gone", "a relay does not report a timeout as a crash", "introducer.withdraw",
-		`(visible() || alive)`, `visible()`, denseFades + "saturating",
+		`visible() || alive`, `visible()`, denseFades + "saturating",
 	}, {
 		"fade-blames-mtu", "resumes that deliver a part of a message get the time of any other contact", "mailbox.countResume",
 		`span += limit * cfg.Expired`, `span += 0 * limit * cfg.Expired`, denseFades + "saturating",

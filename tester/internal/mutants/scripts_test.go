@@ -178,7 +178,7 @@ var scripts = []scripted{
 		`removePeer(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
 	}, {
 		"never-resumes", moves, "peer.keepsMessages",
-		`token != 0 && mine != 0`, `token == 1 && mine != 0`, "session-own-address",
+		`token != 0`, `token == 1`, "session-own-address",
 	}, {
 		"dials-where-it-was", moves, "Engine.addDialEndpoint",
 		`eps := append([]zre.Endpoint{ep}, old...)`, `eps := old`, "session-all-addresses",

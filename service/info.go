@@ -140,6 +140,10 @@ func (f *handlerStats) add(took time.Duration, failed bool, text string) {
 	}
 }
 
+func (f *handlerStats) average() time.Duration {
+	return f.processing / time.Duration(max(1, f.requests))
+}
+
 // offerSystem offers $ping, $info and $stats. The caller must hold mu.
 func (m *Mesh) offerSystem(g *group) {
 	for endpoint, answer := range map[string]func([]*Service) any{
@@ -197,7 +201,7 @@ func (m *Mesh) stats(g *group, own []*Service) any {
 			Errors:     f.errors,
 			LastError:  f.last,
 			Processing: f.processing,
-			Average:    f.processing / time.Duration(max(1, f.requests)),
+			Average:    f.average(),
 		})
 		m.mu.Unlock()
 	}

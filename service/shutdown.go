@@ -56,6 +56,9 @@ func (s *Service) shutDown(ctx context.Context) error {
 	if isFirst {
 		m.isStopping = true
 		m.stoppingAt = m.clock.Now()
+		for _, other := range m.applicationEndpoints() {
+			other.offer.MarkRuns()
+		}
 	}
 	older := m.reach(s)
 	m.mu.Unlock()
@@ -128,11 +131,13 @@ func (m *Mesh) sealInTime(ctx context.Context) {
 // caller must hold mu.
 func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Time) {
 	next = mono.Never
-	for _, s := range m.applicationEndpoints() {
+	endpoints := m.applicationEndpoints()
+	for _, s := range endpoints {
 		if s.isClosing {
 			continue
 		}
-		if at := s.sealTime(now, deadline); at > now {
+		mayBeNeeded := slices.ContainsFunc(endpoints, func(other *Service) bool { return other != s && other.offer.HasMarkedRuns() })
+		if at := s.sealTime(now, s.lastChance(deadline, mayBeNeeded)); at > now {
 			next = next.Min(at)
 			continue
 		}
@@ -149,15 +154,8 @@ func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Ti
 }
 
 // sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.
-func (s *Service) sealTime(now, deadline mono.Time) mono.Time {
+func (s *Service) sealTime(now, lastChance mono.Time) mono.Time {
 	m := s.mesh
-	// A new call may take longer than the recent ones, and the older layers need time to close after it.
-	longest := s.handlerStats.longest
-	needs := longest + longest/4
-	lastChance := deadline
-	if deadline != mono.Never {
-		lastChance = deadline.Add(-max(needs, min(2*longest, deadline.Sub(m.stoppingAt)/2)))
-	}
 	i := slices.Index(m.reached, s)
 	if i < 0 {
 		return lastChance
@@ -170,7 +168,7 @@ func (s *Service) sealTime(now, deadline mono.Time) mono.Time {
 		isNewer := j < i
 		switch {
 		case other == s:
-		case other.offer.HasMarkedRuns() && (isNewer || needs < timeout):
+		case other.offer.HasMarkedRuns() && (isNewer || withMargin(s.handlerStats.average()) < timeout):
 			until = max(until, m.reachedAt.Add(timeout))
 		case isNewer && m.engine.HasOuterCalls(other.offer):
 			until = mono.Never
@@ -178,6 +176,24 @@ func (s *Service) sealTime(now, deadline mono.Time) mono.Time {
 	}
 	return until.Min(lastChance)
 }
+
+// lastChance returns from when a new call could not finish by deadline, judging by the earlier ones. The caller must
+// hold mu.
+func (s *Service) lastChance(deadline mono.Time, mayBeNeeded bool) mono.Time {
+	m := s.mesh
+	if deadline == mono.Never {
+		return deadline
+	}
+	// A call that Shutdown has found running may need this endpoint, and then certainly fails if it is closed.
+	if mayBeNeeded {
+		return deadline.Add(-withMargin(s.handlerStats.average()))
+	}
+	// Otherwise, closing too early costs less than interrupting a call, or leaving the older layers no time.
+	longest := s.handlerStats.longest
+	return deadline.Add(-max(withMargin(longest), min(2*longest, deadline.Sub(m.stoppingAt)/2)))
+}
+
+func withMargin(d time.Duration) time.Duration { return d + d/4 }
 
 // isInHandler reports whether a call with ctx is made on behalf of a handler. The caller must hold mu.
 func (m *Mesh) isInHandler(ctx context.Context) bool {

@@ -139,26 +139,40 @@ func TestEndpointsThatHangKeepEachOtherOpenFor30Seconds(t *testing.T) {
 }
 
 func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
-	const never = time.Hour
+	const s, never = time.Second, time.Hour
 	for _, c := range []struct {
-		takes, deadline, cancel, closes time.Duration
+		earlier                  []time.Duration
+		isLate                   bool // the other endpoint's call begins after Shutdown
+		deadline, cancel, closes time.Duration
 	}{
-		{takes: 2 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 6 * time.Second},
-		{takes: 3 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 5 * time.Second},
-		{takes: 6 * time.Second, deadline: 10 * time.Second, cancel: never, closes: 2500 * ms},
-		{takes: 4 * time.Second, deadline: 4 * time.Second, cancel: never, closes: 0},
-		{takes: 800 * ms, deadline: never, cancel: 0, closes: time.Second}, // The grace period is 2 s.
-		{takes: 800 * ms, deadline: never, cancel: 3 * time.Second, closes: 3400 * ms},
-		{takes: 25 * time.Second, deadline: never, cancel: never, closes: 0}, // Handlers get 30 s.
+		{earlier: []time.Duration{2 * s}, deadline: 10 * s, cancel: never, closes: 7500 * ms},
+		{earlier: []time.Duration{8 * s, 0, 0, 0}, deadline: 10 * s, cancel: never, closes: 7500 * ms},
+		{earlier: []time.Duration{4 * s}, deadline: 4 * s, cancel: never, closes: 0},
+		{earlier: []time.Duration{800 * ms}, deadline: never, cancel: 0, closes: s}, // The grace period is 2 s.
+		{earlier: []time.Duration{800 * ms}, deadline: never, cancel: 3 * s, closes: 4 * s},
+		{earlier: []time.Duration{0, 2 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 6 * s},
+		{earlier: []time.Duration{0, 3 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 5 * s},
+		{earlier: []time.Duration{0, 6 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 2500 * ms},
 	} {
 		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
-			serve(t, bob.Mesh, "slow", answersAs("bob"))
 			serve(t, bob.Mesh, "job", answersAs("bob"))
-			resultOf(ann, "job", c.takes.String())
-			go resultOf(ann, "slow", "20s")
-			time.Sleep(time.Second)
+			serve(t, bob.Mesh, "slow", answersAs("bob"))
+			for _, takes := range c.earlier {
+				resultOf(ann, "job", takes.String())
+			}
+			if c.isLate {
+				go resultOf(ann, "job", "1.5s") // It keeps the other endpoint open.
+				time.AfterFunc(1200*ms, func() { resultOf(ann, "slow", "20s") })
+			} else {
+				go resultOf(ann, "slow", "20s")
+			}
+			time.Sleep(s)
 			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
 			defer time.AfterFunc(c.cancel, cancel).Stop()
+			if c.isLate {
+				go resultOf(ann, "slow", "400ms") // This one keeps "job" open until the slow call has begun.
+				time.Sleep(ms)
+			}
 			began := time.Now()
 			go bob.Mesh.Node().Shutdown(ctx)
 			for len(ann.Mesh.Node().PeersByGroup("@job")) > 0 {
@@ -168,6 +182,23 @@ func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
 			bob.Mesh.Node().Shutdown(context.Background())
 		})
 	}
+}
+
+func TestQueuedCallsLeaveAStoppingNodeIfTheyCan(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"), service.Parallel(1))
+		var calls sync.WaitGroup
+		for _, c := range []struct {
+			to   zyre.ID
+			want string
+		}{{want: "bob"}, {want: "cat"}, {bob.ID(), "bob"}} {
+			calls.Go(func() { check.Equal(t, "result", resultOf(ann, "job", "9s", service.To(c.to)), c.want) })
+			time.Sleep(time.Second)
+		}
+		serve(t, cat.Mesh, "job", answersAs("cat"))
+		defer stallShutdown(t, bob, "newest")()
+		calls.Wait()
+	})
 }
 
 func TestAHandlerThatHangsUsesOneGracePeriodAndIsNamed(t *testing.T) {

@@ -148,8 +148,14 @@ func (e *Engine) Sent(a *Answer) { e.drop(a) }
 // timeoutWord follows the ID in the STOP of a caller that has timed out.
 const timeoutWord = "timeout"
 
-// handleCallerControl handles MORE and STOP.
+// handleCallerControl handles MORE, STOP and BACK.
 func (e *Engine) handleCallerControl(now mono.Time, a *Answer, verb, argument string) {
+	if verb == "BACK" {
+		if a.run.phase == waiting {
+			e.redirect(a)
+		}
+		return
+	}
 	if verb == "STOP" {
 		// The deadline counts from the arrival of the CALL, which may have taken longer than the STOP.
 		if argument == timeoutWord && a.run.deadline != mono.Never {

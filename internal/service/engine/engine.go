@@ -295,7 +295,7 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	switch verb := string(m.Verb); verb {
 	case "CALL":
 		e.called(now, from, &m)
-	case "MORE", "STOP":
+	case "MORE", "STOP", "BACK":
 		if p := e.peers[from]; p != nil && p.answers[string(id)] != nil {
 			e.handleCallerControl(now, p.answers[string(id)], verb, m.Word(1))
 		}

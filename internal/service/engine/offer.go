@@ -31,8 +31,8 @@ type Offer struct {
 	rejectedCallers []zre.ID // up to two callers that found no free slot since the last check
 
 	sealed     bool // it is draining, but still serves nested calls
-	isMarked   bool // MarkRuns was called
-	markedRuns int  // the handlers that were running then, and still are
+	marks      int  // how often MarkRuns was called
+	markedRuns int  // the handlers that were running at the last one, and still are
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and a
@@ -188,6 +188,6 @@ func (e *Engine) dequeue(o *Offer, i int) *Run {
 func (e *Engine) start(r *Run) {
 	r.countRunning(1)
 	r.phase = running
-	r.isUnmarked = r.Offer.isMarked
+	r.marks = r.Offer.marks
 	e.fx.Begin = append(e.fx.Begin, r)
 }

@@ -32,9 +32,9 @@ type Run struct {
 	slot       string          // its index in Engine.keys; "" without a key
 	lines      []byte          // lines of the request's head
 	deadline   mono.Time
+	marks      int // Offer.marks when it began
 	phase      runPhase
 	canceled   bool
-	isUnmarked bool               // it began after Offer.MarkRuns
 	streamed   bool               // a piece of the answer has been passed on
 	holdsSlot  bool               // occupies its slot until its response is sent
 	sum        *[sha256.Size]byte // digest of Body; nil without a key
@@ -290,7 +290,7 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 func (e *Engine) releaseSlot(r *Run) {
 	r.holdsSlot = false
 	r.countRunning(-1)
-	if r.Offer.isMarked && !r.isUnmarked {
+	if r.marks < r.Offer.marks {
 		r.Offer.markedRuns--
 	}
 	if !r.Offer.draining || r.Offer.sealed {

@@ -13,23 +13,45 @@ import (
 // serves every call until the driver seals it.
 
 // SetStopping records whether a peer is in naming.StoppingGroup. While it is, calls that may go to any instance
-// prefer the others.
+// prefer the others, and those that wait in its queue are taken back.
 func (e *Engine) SetStopping(id zre.ID, isStopping bool) {
-	e.peer(id).isStopping = isStopping
+	p := e.peer(id)
+	isNew := isStopping && !p.isStopping
+	p.isStopping = isStopping
 	for _, s := range e.services { // in any order
 		if in := s.byID[id]; in != nil {
 			in.isStopping = isStopping
 		}
 	}
+	if !isNew {
+		return
+	}
+	for _, c := range sorted(p.calls, func(c *Call) uint64 { return c.number }) {
+		if e.hasBetterInstance(c) {
+			e.reply(id, "BACK", "", c.id)
+		}
+	}
 }
 
-// MarkRuns marks the handlers that are running now, for HasMarkedRuns. Call it at most once.
+// hasBetterInstance reports whether a call that was sent could go to an instance that is not stopping. A call that
+// may not wait stays, because it would fail if that instance refused it.
+func (e *Engine) hasBetterInstance(c *Call) bool {
+	s := e.services[c.name]
+	if s == nil || c.req.NoWait || !c.req.To.IsZero() || c.pace.parts {
+		return false
+	}
+	return slices.ContainsFunc(e.usable(c, s), func(in *instance) bool {
+		return in.rank(e.now, c.req.Name) == rankGood && !c.hasTried(in)
+	})
+}
+
+// MarkRuns marks the handlers that are running now, for HasMarkedRuns.
 func (o *Offer) MarkRuns() {
-	o.isMarked = true
+	o.marks++
 	o.markedRuns = o.running
 }
 
-// HasMarkedRuns reports whether a handler that began before MarkRuns is still running.
+// HasMarkedRuns reports whether a handler that began before the last MarkRuns is still running.
 func (o *Offer) HasMarkedRuns() bool { return o.markedRuns > 0 }
 
 // Seal is like Drain, but nested calls are still served until Drain is called.

@@ -191,8 +191,10 @@ func (r *rolling) load(rng *rand.Rand) {
 			defer cancel()
 			switch own.IntN(8) {
 			case 0:
+				req.Takes /= 2 // A stopping node can be expected to finish only a call of average length.
 				r.callAll(ctx, p.name, req)
 			case 1:
+				req.Takes /= 2
 				r.callOne(ctx, p.name, req, i+1)
 			case 2, 3:
 				r.callWithKey(ctx, p.name, req, own)

@@ -34,6 +34,8 @@ type response struct {
 	Overdue bool // the guard stopped it because of its deadline
 	Left    bool // other processes still run
 
+	Signaled bool // see Command.Signaled
+
 	GotSIGTERM bool // the guard has received that signal; such a response can arrive at any time
 }
 

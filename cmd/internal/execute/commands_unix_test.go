@@ -3,12 +3,15 @@
 package execute_test
 
 import (
+	"fmt"
 	"os/signal"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -154,6 +157,53 @@ func TestDrainLimitsTheWait(t *testing.T) {
 			r.t.Errorf("the script has said %q", rest)
 		}
 		r.wantExit(1)
+	})
+}
+
+// shutDown sends SIGTERM to zyre, the guard and the script, which must have said the last two IDs.
+func (r *trial) shutDown() {
+	var guard, script int
+	_, err := fmt.Sscan(r.nextLine(), &guard, &script)
+	r.must(err)
+	r.must(syscall.Kill(guard, syscall.SIGTERM))
+	r.signal(syscall.SIGTERM)
+	r.wantPrinted(r.output, "another Ctrl-C or SIGTERM")
+	r.must(syscall.Kill(-script, syscall.SIGTERM))
+}
+
+func TestACommandThatAShutdownSignalsHasNoResult(t *testing.T) {
+	t.Parallel()
+	for name, action := range map[string]string{"no trap": "-", "exit 0": "'exit 0'", "exit 1": "'exit 1'"} {
+		t.Run(name, func(t *testing.T) {
+			forEach(t, []user{inbox, listen}, func(r *trial) {
+				r.start("trap " + action + ` TERM; sh -c 'echo $* >&8; exec cat <&9' - $PPID $$`)
+				r.shutDown()
+				if r.user.name == listen.name {
+					r.wantExit(1)
+					r.wantPrinted(r.output, "events left unprocessed: 1")
+					return
+				}
+				r.wantExit(0)
+				clitest.Start(r.t, nil, append(clitest.OnLoopback(r.port, inbox.args(r)...), "--", "echo", "second attempt")...)
+				if code := r.peer.Exit(); code != 0 || !strings.Contains(r.answer().String(), "second attempt") {
+					r.t.Errorf("post: exit code %d\n%s%s", code, r.answer(), r.peer.Stderr)
+				}
+			})
+		})
+	}
+}
+
+// A script that restarts zyre's service would otherwise do so forever.
+func TestACommandThatIgnoresAShutdownKeepsItsResult(t *testing.T) {
+	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
+		t.Skip("cannot list processes")
+	}
+	forEach(t, []user{inbox, listen}, func(r *trial) {
+		r.start(`trap '' TERM; echo $PPID $$ >&8; read line <&9; echo $line`)
+		r.shutDown()
+		r.scriptInput.WriteString("finished\n")
+		r.wantExit(0)
+		r.wantPrinted(r.answer(), "finished")
 	})
 }
 

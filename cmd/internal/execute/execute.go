@@ -14,6 +14,7 @@
 package execute
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -23,7 +24,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // exitBackoff is the interval at which processes are polled until they have exited.
@@ -58,6 +61,20 @@ type Command struct {
 	OnExit func()
 	// Warn, if set, receives a copy of each warning about the command's processes.
 	Warn func(text string)
+
+	// Signaled is set by Run if the command's guard received SIGTERM before the command exited, which means that all
+	// processes did (see Supervisor.OnSIGTERM). It stays false for a command that ignores that signal.
+	Signaled bool
+}
+
+// WasInterrupted reports whether a shutdown has cut the command short, so that err, the result of Run, says nothing
+// about its work. Even nil does not: a script's trap may exit with 0. stopping is canceled when zyre shuts down.
+func (c *Command) WasInterrupted(stopping context.Context, err error) bool {
+	if errors.Is(err, ErrStopped) {
+		return true
+	}
+	// No guard can report SIGKILL. A shutdown signals processes in any order, so wait for zyre's own signal.
+	return (c.Signaled || WasKilled(err)) && clock.Sleep(stopping, lifecycle.SignalGap) != nil
 }
 
 // warn reports what zyre does to the command's processes.
@@ -105,14 +122,14 @@ const (
 	exitTerminated = 128 + 15
 )
 
-// IsFromOutside reports whether the command was ended by SIGTERM or SIGKILL, the signals that users
-// and service managers send to stop a program. A script that traps the signal, or whose child gets it
-// first, is not killed itself, but exits with the signal's code.
-func (e *FailedError) IsFromOutside() bool {
-	if e.Signal == "" {
-		return e.Code == exitTerminated || e.Code == exitKilled
+// WasKilled reports whether err means that a command or its guard was ended by SIGTERM or SIGKILL, the
+// signals that users and service managers send to stop a program. A script that traps the signal, or
+// whose child gets it first, is not killed itself, but exits with the signal's code.
+func WasKilled(err error) bool {
+	if failed, ok := errors.AsType[*FailedError](err); ok {
+		return failed.Code == exitTerminated || failed.Code == exitKilled
 	}
-	return e.Signal == "SIGTERM" || e.Signal == "SIGKILL"
+	return errors.Is(err, ErrGuardDied)
 }
 
 var (

@@ -40,15 +40,15 @@ func TestLastLine(t *testing.T) {
 	}
 }
 
-func TestIsFromOutside(t *testing.T) {
-	for signal, want := range map[string]bool{"SIGTERM": true, "SIGKILL": true, "SIGSEGV": false, "": false} {
-		if (&FailedError{Signal: signal}).IsFromOutside() != want {
-			t.Errorf("%q: want %v", signal, want)
+func TestWasKilled(t *testing.T) {
+	for code, want := range map[int]bool{143: true, 137: true, 139: false, 15: false, 1: false} {
+		if WasKilled(&FailedError{Code: code}) != want {
+			t.Errorf("exit code %d: want %v", code, want)
 		}
 	}
-	for code, want := range map[int]bool{143: true, 137: true, 139: false, 15: false, 1: false} {
-		if (&FailedError{Code: code}).IsFromOutside() != want {
-			t.Errorf("exit code %d: want %v", code, want)
+	for err, want := range map[error]bool{ErrGuardDied: true, ErrOverdue: false, nil: false} {
+		if WasKilled(err) != want {
+			t.Errorf("%v: want %v", err, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -35,7 +36,9 @@ type guard struct {
 	overdue      bool // the guard is stopping the command because of its deadline
 	hasLeftovers bool // the command has exited, but some descendants have not
 
-	sigterms <-chan os.Signal // the signals to report; nil unless zyre has asked for that
+	sigterms       <-chan os.Signal
+	reportsSIGTERM bool // zyre has asked for that
+	signaled       bool // see Command.Signaled
 }
 
 // An incoming is a request together with the file descriptors that preceded it.
@@ -57,13 +60,13 @@ func runGuard(mark string) error {
 	if err != nil {
 		return err
 	}
-	g := &guard{zyre: zyre, isSubreaper: becomeGuard(), members: processSet{rootPID: os.Getpid()}}
+	g := &guard{zyre: zyre, isSubreaper: becomeGuard(), members: processSet{rootPID: os.Getpid()}, sigterms: sigterms}
 	if !g.isSubreaper {
 		g.members.mark = mark
 	}
 	requests := make(chan incoming)
 	go g.listen(requests)
-	g.watch(requests, children, sigterms)
+	g.watch(requests, children)
 	g.members.killUntil(g.reap)
 	return nil
 }
@@ -83,7 +86,7 @@ func (g *guard) listen(requests chan<- incoming) {
 }
 
 // watch is the guard's main loop. It returns when zyre closes the socket, or the deadline passes.
-func (g *guard) watch(requests <-chan incoming, children, sigterms <-chan os.Signal) {
+func (g *guard) watch(requests <-chan incoming, children <-chan os.Signal) {
 	for {
 		var poll <-chan time.Time
 		switch {
@@ -98,14 +101,15 @@ func (g *guard) watch(requests <-chan incoming, children, sigterms <-chan os.Sig
 				return
 			}
 			if a.ReportSIGTERM {
-				g.sigterms = sigterms
+				g.reportsSIGTERM = true
 			}
 			g.handle(a)
 		case <-g.sigterms:
-			g.send(response{GotSIGTERM: true})
+			g.noteSIGTERM()
 		case <-children:
 		case <-poll:
 		}
+		g.pollSIGTERM() // Once the command is reaped, nothing shows whether it ignored the signal.
 		if empty := g.reap(); empty && g.hasLeftovers {
 			g.hasLeftovers = false
 			g.send(response{})
@@ -118,6 +122,25 @@ func (g *guard) watch(requests <-chan incoming, children, sigterms <-chan os.Sig
 			g.overdue = true
 			g.members.signal(syscall.SIGTERM)
 		}
+	}
+}
+
+// noteSIGTERM records that a shutdown has signaled the guard, and therefore its command too.
+func (g *guard) noteSIGTERM() {
+	if g.reportsSIGTERM {
+		g.send(response{GotSIGTERM: true})
+	}
+	isImmune := func(p process) bool { return p.id == g.command && p.ignoredSignals&(1<<(syscall.SIGTERM-1)) != 0 }
+	if !slices.ContainsFunc(listProcesses(), isImmune) {
+		g.signaled = true
+	}
+}
+
+// pollSIGTERM handles a SIGTERM that has already arrived.
+func (g *guard) pollSIGTERM() {
+	if len(g.sigterms) > 0 {
+		<-g.sigterms
+		g.noteSIGTERM()
 	}
 }
 
@@ -135,6 +158,7 @@ func (g *guard) handle(a incoming) {
 	}
 	g.deadline = newDeadline(a.Until)
 	g.overdue = false
+	g.signaled = false
 	var r response
 	if g.deadline.mustKill() {
 		r.Overdue = true
@@ -233,10 +257,8 @@ func (g *guard) reap() (empty bool) {
 	if end != nil {
 		end.Left = !empty
 		g.hasLeftovers = !empty
-		if len(g.sigterms) > 0 { // It may explain the exit, so zyre must learn of it first.
-			<-g.sigterms
-			g.send(response{GotSIGTERM: true})
-		}
+		g.pollSIGTERM() // It may explain the exit, so zyre must learn of it first.
+		end.Signaled = g.signaled
 		g.send(*end)
 	}
 	return empty

@@ -31,6 +31,8 @@ type process struct {
 	session int
 	started int64 // in a unit that depends on the system
 	zombie  bool
+
+	ignoredSignals uint64 // bit 0 is for signal 1
 }
 
 func (set processSet) members() []process {

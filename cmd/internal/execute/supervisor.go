@@ -89,6 +89,7 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	copied := streams.copy(settled, cancel)
 	stopped := await(ctx, t, c.Signals, t.exited)
 	if stopped == nil {
+		c.Signaled = t.signaled
 		if c.OnExit != nil {
 			c.OnExit()
 		}

@@ -263,6 +263,21 @@ func TestAGuardReportsSIGTERM(t *testing.T) {
 	}
 }
 
+func TestSIGTERMForAGuardMarksOnlyItsCurrentCommand(t *testing.T) {
+	s := newSupervisor(t)
+	report, reported := io.Pipe()
+	s.OnSIGTERM(func() { reported.Close() })
+	first := &Command{Script: "kill $PPID; cat", Stdin: report, Stdout: io.Discard, Stderr: io.Discard}
+	next := &Command{Script: ":", Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
+	err := errors.Join(s.Run(t.Context(), first), s.Run(t.Context(), next))
+	if err != nil || !first.Signaled || next.Signaled {
+		t.Errorf("the first is signaled: %t; the next: %t; %v", first.Signaled, next.Signaled, err)
+	}
+	if first.WasInterrupted(t.Context(), nil) {
+		t.Error("the command was interrupted, although zyre keeps running")
+	}
+}
+
 func TestIdleGuardsAreLimited(t *testing.T) {
 	s := newSupervisor(t)
 	var last *guardProcess

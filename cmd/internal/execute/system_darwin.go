@@ -22,6 +22,8 @@ func listProcesses() []process {
 			session: session,
 			started: info.Proc.P_starttime.Nano(),
 			zombie:  info.Proc.P_stat == stateZombie,
+
+			ignoredSignals: uint64(info.Proc.P_sigignore),
 		}
 	}
 	return all

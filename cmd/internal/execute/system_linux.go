@@ -57,13 +57,17 @@ func readProcess(name string) (p process, ok bool) {
 	}
 	// The name of the program is in parentheses, and may have any character.
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	const startTimeField = 19 // counted from the state; see proc_pid_stat(5)
-	if len(fields) <= startTimeField {
+	// The fields are counted from the state; see proc_pid_stat(5).
+	const (
+		startTimeField = 19
+		sigignoreField = 30
+	)
+	if len(fields) <= sigignoreField {
 		return p, false
 	}
 	var state string
-	wanted := strings.Join(fields[:4], " ") + " " + fields[startTimeField]
-	_, err = fmt.Sscan(wanted, &state, &p.parent, &p.group, &p.session, &p.started)
+	wanted := strings.Join(fields[:4], " ") + " " + fields[startTimeField] + " " + fields[sigignoreField]
+	_, err = fmt.Sscan(wanted, &state, &p.parent, &p.group, &p.session, &p.started, &p.ignoredSignals)
 	p.id = id
 	p.zombie = state == "Z"
 	return p, err == nil

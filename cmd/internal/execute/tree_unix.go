@@ -21,6 +21,8 @@ type tree struct {
 	result error         // valid once exited is closed
 	empty  chan struct{} // closed when no process is left
 
+	signaled bool // valid once exited is closed; see Command.Signaled
+
 	sharedGroup int // zyre's process group, if the command is in it
 
 	mu            sync.Mutex
@@ -52,6 +54,7 @@ func (t *tree) follow(pool *guardPool, r *guardProcess, o request) {
 		last, isAlive = <-r.responses
 	}
 	t.result = resultOf(last, o)
+	t.signaled = last.Signaled
 	if !isAlive {
 		t.result = ErrGuardDied
 	}

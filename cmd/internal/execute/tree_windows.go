@@ -27,6 +27,8 @@ type tree struct {
 	result error         // set before that
 	empty  chan struct{} // closed when no process is left
 
+	signaled bool // never set, because Windows has no SIGTERM
+
 	guard *guard        // only for a command under a lease
 	woken chan struct{} // has a value after the processes were killed
 

@@ -52,7 +52,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 			release()
 		}
 		t.awaitSettled()
-	case wasKilled(err) || hasSetupFailed:
+	case execute.WasKilled(err) || hasSetupFailed:
 		t.awaitSettled()
 	}
 	if w.isInDoubt(t, err) {

@@ -130,18 +130,10 @@ func (w *Worker) isInDoubt(t *Task, err error) bool {
 	return errors.Is(err, execute.ErrStopped)
 }
 
-// wasKilled reports whether a command seems to have been ended by another program, which may end the worker next.
-func wasKilled(err error) bool {
-	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
-		return failed.IsFromOutside()
-	}
-	return errors.Is(err, execute.ErrGuardDied)
-}
-
 // callerSettles reports whether the caller wants settlingMark for a job with the result err. Otherwise, it would leave
 // the slot idle until the verdict arrives.
 func (t *Task) callerSettles(err error) bool {
-	if err == nil || wasKilled(err) {
+	if err == nil || execute.WasKilled(err) {
 		// A caller of 0.9.0 would report a killed job as failed if its worker were killed next.
 		return t.Line(settleAllHeader) == "1"
 	}

@@ -161,14 +161,14 @@ func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, er
 	defer func() { <-w.slots }()
 	err := w.cfg.Run(ctx, t)
 	t.noteEnd()
-	if wasKilled(err) { // Waiting after any other result would slow down every call.
+	if execute.WasKilled(err) { // Waiting after any other result would slow down every call.
 		t.awaitSettled()
 	}
 	if !w.isInDoubt(t, err) {
 		return nil, err
 	}
 	// A caller of 0.9.0 lets a job wait for another worker only after this error, but then discards its output.
-	hasExited := !wasKilled(err) && !errors.Is(err, execute.ErrStopped)
+	hasExited := !execute.WasKilled(err) && !errors.Is(err, execute.ErrStopped)
 	if isJob := r.Line(jobHeader) != ""; isJob && hasExited {
 		return nil, errWorkerStopped
 	}

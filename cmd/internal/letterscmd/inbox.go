@@ -49,7 +49,8 @@ and roles. ZYRE_KEY identifies the letter and is the same in every retry, so you
 can use it to detect duplicates.
 
 On Ctrl-C or SIGTERM, zyre waits for the running command to finish. A second
-signal stops the command, and its letter is delivered again later.`,
+signal stops the command, and its letter is delivered again later. The same
+happens if a shutdown sends SIGTERM to all processes, whatever the exit code.`,
 		Example: `  zyre inbox
   zyre inbox --service print --tries 3 -- lp`,
 		Args: func(cmd *cobra.Command, args []string) error {

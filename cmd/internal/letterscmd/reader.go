@@ -80,6 +80,7 @@ const maxOutput = 64 << 10
 var (
 	errTooMuchOutput = service.Fail(413, "the command was stopped because it printed more than 64 KiB, the limit for a response")
 	errShuttingDown  = fmt.Errorf("the inbox is shutting down: %w", service.ErrBusy)
+	errInterrupted   = errors.New("the command was interrupted because the inbox is shutting down")
 )
 
 // run passes a letter to the command, and returns the command's output.
@@ -94,7 +95,7 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 	var answer []byte
 	stderr := &execute.LastLine{W: r.stderr}
 	env := []string{"ZYRE_PEER=" + d.From.String(), "ZYRE_PEER_NAME=" + console.Escape(sender), "ZYRE_KEY=" + d.Key}
-	err := r.commands.Run(ctx, &execute.Command{
+	command := &execute.Command{
 		Args:  r.args,
 		Env:   append(env, lookup.PeerVariables(r.node, d.FromKey)...),
 		Stdin: bytes.NewReader(d.Body),
@@ -106,9 +107,12 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 			return nil
 		}),
 		Stderr: stderr,
-	})
-	interrupted := errors.Is(err, context.Canceled) || errors.Is(err, execute.ErrStopped)
-	if err == nil || interrupted || errors.Is(err, errTooMuchOutput) {
+	}
+	err := r.commands.Run(ctx, command)
+	if command.WasInterrupted(r.open, err) {
+		return nil, errInterrupted
+	}
+	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errTooMuchOutput) {
 		return answer, err
 	}
 	if line := stderr.String(); line != "" {

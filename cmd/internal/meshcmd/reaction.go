@@ -75,13 +75,18 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity []str
 	if len(ev.Frames) > 0 {
 		input = ev.Frames[0]
 	}
-	err := r.commands.Run(ctx, &execute.Command{
+	command := &execute.Command{
 		Args:   r.args,
 		Env:    append(environment(ev), identity...),
 		Stdin:  bytes.NewReader(input),
 		Stdout: r.cmd.OutOrStdout(),
 		Stderr: r.cmd.ErrOrStderr(),
-	})
+	}
+	err := r.commands.Run(ctx, command)
+	if command.WasInterrupted(r.cmd.Context(), err) {
+		r.missed++
+		return nil
+	}
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
 		r.cmd.PrintErrf("zyre: %s: exit code %d\n", r.args[0], failed.Code)
 		return nil // continue with the next event

@@ -15,10 +15,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -143,17 +141,18 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 	if errors.Is(err, errNotStarted) {
 		return Outcome{}, false
 	}
+	command := &execute.Command{Args: r.command.Args, Stdin: file, Stdout: r.command.Stdout, Stderr: stderr}
 	if err == nil {
-		err = r.execute(context.WithoutCancel(ctx), &execute.Command{
-			Args: r.command.Args, Env: r.environment(job, number), Stdin: file, Stdout: r.command.Stdout, Stderr: stderr,
-		})
+		command.Env = r.environment(job, number)
+		err = r.execute(context.WithoutCancel(ctx), command)
 	}
+	// A success counts even during a shutdown. The command may have caused it, and would then do so in each attempt.
 	if err == nil {
 		r.observe([]engine.File{job.File}, func() { r.engine.Succeed(job) })
 		return Outcome{File: job.File}, true
 	}
-	if wasInterrupted(ctx, err) {
-		return Outcome{}, false
+	if command.WasInterrupted(ctx, err) {
+		return Outcome{}, false // It runs again after the restart.
 	}
 	outcome = Outcome{File: job.File, Reason: err.Error()}
 	if failure, hasExitCode := errors.AsType[*execute.FailedError](err); hasExitCode {
@@ -164,17 +163,6 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 	}
 	r.observe(nil, func() { r.engine.Fail(job, outcome.Exit, outcome.Reason) })
 	return outcome, true
-}
-
-// wasInterrupted reports whether a command ended with err because the receiver is shutting down.
-// That is not a failure: the command runs again after the restart.
-func wasInterrupted(ctx context.Context, err error) bool {
-	if errors.Is(err, execute.ErrStopped) {
-		return true
-	}
-	// A service manager signals the command and the receiver in any order, so wait for our signal.
-	failure, hasExitCode := errors.AsType[*execute.FailedError](err)
-	return hasExitCode && failure.IsFromOutside() && clock.Sleep(ctx, lifecycle.SignalGap) != nil
 }
 
 // openVerified opens a file of the inbox if it still has the content that was delivered.

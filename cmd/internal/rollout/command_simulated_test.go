@@ -176,23 +176,29 @@ func TestShutdownDuringACommand(t *testing.T) {
 	terminated := &execute.FailedError{Code: 143, Signal: "SIGTERM"}
 	for name, tc := range map[string]struct {
 		err      error
+		signaled bool // its guard has received SIGTERM
 		stopAt   time.Duration
 		wantRuns string // including those after a restart
 	}{
-		"finishes":                {nil, time.Second, "v1"},
-		"fails":                   {&execute.FailedError{Code: 1}, time.Second, "v1"},
-		"stopped by the receiver": {execute.ErrStopped, time.Second, "v1 v1"},
-		"signaled after us":       {terminated, time.Second, "v1 v1"},
-		"signaled just before us": {terminated, 10*time.Second + 150*time.Millisecond, "v1 v1"},
-		"signaled on its own":     {terminated, 10*time.Second + 250*time.Millisecond, "v1"},
-		"traps the signal":        {&execute.FailedError{Code: 143}, time.Second, "v1 v1"},
-		"exits with 143 alone":    {&execute.FailedError{Code: 143}, 11 * time.Second, "v1"},
+		"finishes":                   {nil, false, time.Second, "v1"},
+		"fails":                      {&execute.FailedError{Code: 1}, false, time.Second, "v1"},
+		"stopped by the receiver":    {execute.ErrStopped, false, time.Second, "v1 v1"},
+		"signaled after us":          {terminated, false, time.Second, "v1 v1"},
+		"signaled just before us":    {terminated, false, 10*time.Second + 150*time.Millisecond, "v1 v1"},
+		"signaled on its own":        {terminated, false, 10*time.Second + 250*time.Millisecond, "v1"},
+		"traps the signal":           {&execute.FailedError{Code: 143}, false, time.Second, "v1 v1"},
+		"exits with 143 alone":       {&execute.FailedError{Code: 143}, false, 11 * time.Second, "v1"},
+		"its trap exits with 1":      {&execute.FailedError{Code: 1}, true, time.Second, "v1 v1"},
+		"only its guard is signaled": {&execute.FailedError{Code: 1}, true, 11 * time.Second, "v1"},
+		"restarts the receiver":      {nil, true, time.Second, "v1"},
+		"its guard is killed":        {execute.ErrGuardDied, false, time.Second, "v1 v1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 				started := make(chan struct{}, 2)
 				lamp := &device{command: func(ctx context.Context, c *execute.Command) error {
 					started <- struct{}{}
+					c.Signaled = tc.signaled
 					return slowly(10*time.Second, tc.err)(ctx, c)
 				}}
 				lamp.start(lan)

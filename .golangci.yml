@@ -39,15 +39,28 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
-        # A program pays only for the layers that it uses. All of them stand on service.
+        # A program pays only for the layers that it uses. See the table in ARCHITECTURE.md.
+        layers-without-calls:
+          files: ["${base-path}/{content,zrelog,internal/zrelog}/**", "!$test"]
+          deny: [{pkg: github.com/zyremesh/go-zyre/service$, desc: put what layers share into internal}]
+        layers-without-files:
+          files: ["${base-path}/{service,shared,letters,lease,bridge,roster,zrelog}/**", "!$test"]
+          deny:
+            - {pkg: github.com/zyremesh/go-zyre/content$, desc: put what layers share into internal}
+            - {pkg: github.com/zyremesh/go-zyre/filemq, desc: put what layers share into internal}
+        layers-without-logs:
+          files: ["${base-path}/{service,shared,letters,lease,bridge,roster,content}/**", "!$test"]
+          deny: [{pkg: github.com/zyremesh/go-zyre/zrelog, desc: put what layers share into internal}]
         layers:
-          files: ["${base-path}/{service,shared,letters,lease,bridge}/**", "!$test"]
+          files: ["${base-path}/{service,shared,letters,lease,bridge,roster,content,zrelog}/**", "!$test"]
           deny:
             - {pkg: github.com/zyremesh/go-zyre/shared$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/letters$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/lease$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
-        # The chat shows that the public packages are enough. The others only store files, fold text, sort, wait, or have its name.
+            - {pkg: github.com/zyremesh/go-zyre/roster$, desc: put what layers share into internal}
+            - {pkg: github.com/zyremesh/go-zyre/chat$, desc: put what layers share into internal}
+        # The chat's protocol uses the public packages. The others only store files, fold text, sort, wait, or have its name.
         chat:
           files: ["**/internal/talk/*.go", "**/internal/talk/{attachments,history,model,outbox,people}/*.go", "!$test"]
           list-mode: strict

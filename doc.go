@@ -7,7 +7,7 @@
 //     Every program starts here, and many need nothing else.
 //   - [github.com/zyremesh/go-zyre/curve] generates and stores keys, for a mesh without a roster.
 //
-// Package zyre is built on curve, node, zre, beacon, link, gossip and zyre/internal/relay.
+// Package zyre is built on curve, node, zre, beacon, link and gossip.
 //
 // # Layers
 //
@@ -18,22 +18,22 @@
 //   - [github.com/zyremesh/go-zyre/letters] provides store-and-forward messages for offline peers.
 //   - [github.com/zyremesh/go-zyre/lease] provides distributed locks with an expiry.
 //   - [github.com/zyremesh/go-zyre/content] transfers files between nodes.
-//   - [github.com/zyremesh/go-zyre/filemq] transfers files without a node, and is compatible with FILEMQ
-//     in C. Its stores are filemq/dirstore and filemq/memstore.
 //   - [github.com/zyremesh/go-zyre/chat] provides rooms with history, private messages and attachments, for
 //     your own chat application or bot.
 //   - [github.com/zyremesh/go-zyre/roster] secures a mesh with a signed membership list and access
 //     rules.
-//   - [github.com/zyremesh/go-zyre/gossip/swim] discovers nodes across subnets.
 //   - [github.com/zyremesh/go-zyre/bridge] connects the meshes of several sites over NATS.
 //   - [github.com/zyremesh/go-zyre/zrelog] sends logs to a collector on the mesh. To embed a collector, use
 //     zrelog/collector, zrelog/page, and zrelog/store with its packages sqlite and postgres.
+//
+// # Other packages
+//
+//   - [github.com/zyremesh/go-zyre/filemq] transfers files without a node, and is compatible with FILEMQ
+//     in C. Its stores are filemq/dirstore and filemq/memstore.
+//   - [github.com/zyremesh/go-zyre/gossip/swim] discovers nodes across subnets.
 //   - [github.com/zyremesh/go-zyre/zyre/metrics] exports a node's metrics to Prometheus.
 //   - [github.com/zyremesh/go-zyre/zyretest] runs your programs on a simulated network.
 //
-// # Engines and test support
-//
-// Applications do not need the remaining packages: all that are named engine, wire or storetest, content/internal/pieces,
-// content/internal/swarm, cmd/internal/logcmd/skew, internal/zrelog/story, and tester with its subpackages. The first sentence of each
-// one's documentation names the package that it supports.
+// Applications do not need the remaining packages. The first sentence of each one's documentation names the package
+// that it supports. https://github.com/zyremesh/go-zyre/blob/main/docs/reference/compatibility.md says which are stable.
 package gozyre

@@ -1,13 +1,10 @@
 #!/usr/bin/env bash
-# Measures an idle device of docs/guide/devices.md. Beside it, each on a network of its own, run 0.7.0 as
-# its guide sets it up, and mosquitto_sub with its defaults. So do the sensor of docs/guide/device-programs.md,
-# and mosquitto_pub, which sends the same readings with QoS 1 and TLS. It needs root on Linux, the git
-# history, Python and OpenSSL.
+# Measures an idle device of docs/guide/devices.md. Beside it, each on a network of its own, run mosquitto_sub
+# with its defaults, the sensor of docs/guide/device-programs.md, and mosquitto_pub, which sends the same
+# readings with QoS 1 and TLS. It needs root on Linux, Python and OpenSSL.
 #   interop/bench-idle-device.sh PROGRAM SECONDS
-# BASELINE is the program of 0.7.0, which the script builds by default.
 set -euo pipefail
 root=$(realpath "$(dirname "$0")/..") program=$1 seconds=$2
-baseline=2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
 
 # readings prints what the guide's sensor posts, at the same pace.
 readings() {
@@ -47,8 +44,6 @@ fi
 
 dir=$(mktemp -d)
 trap 'wait; rm -rf "$dir"' EXIT
-git -C "$root" archive $baseline | tar -x -C "$dir"
-[ -n "${BASELINE-}" ] || CGO_ENABLED=0 go build -C "$dir" -trimpath -ldflags '-s -w' -o baseline ./cmd/zyre-device
 
 # measure runs a command, and prints its figures under a name. If it fails, it prints its last output.
 measure() {
@@ -56,11 +51,9 @@ measure() {
 	sed -n "s/^idle device/$1/p" "$dir/$1.log"
 }
 
-measure "idle device, this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" &
+measure "idle device" "$root/docs/testdata/fleet.sh" "$program" "$seconds" &
 runs=($!)
-GUIDE=$dir/docs/guide/devices.md measure "idle device, 0.7.0" "$root/docs/testdata/fleet.sh" "${BASELINE:-$dir/baseline}" "$seconds" &
-runs+=($!)
-measure "sensor, this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" sensor &
+measure "sensor" "$root/docs/testdata/fleet.sh" "$program" "$seconds" sensor &
 runs+=($!)
 if type mosquitto mosquitto_sub mosquitto_pub >/dev/null; then
 	apart=(unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$program" "$seconds")

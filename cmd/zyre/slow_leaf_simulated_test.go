@@ -64,8 +64,8 @@ type leafScene struct {
 	leafTask
 	event string
 	flags string // of all nodes
-	// hasOldGateway means that the gateway gets no requests for beacons, and that a bystander does.
-	hasOldGateway bool
+	// losesRequests means that the gateway gets no requests for beacons, and that a bystander does.
+	losesRequests bool
 	loss          float64 // of broadcasts, from the event on
 	seed          uint64
 
@@ -97,7 +97,7 @@ func (s *leafScene) play(t *testing.T) (took time.Duration) {
 		s.happened, s.exited = make(chan struct{}), make(chan int, 1)
 		gateway := lan.Host("bob", s.runGateway)
 		leaf := lan.Host(meshtest.Owner, s.runLeaf)
-		if s.hasOldGateway {
+		if s.losesRequests {
 			meshtest.AddHostWith(lan, "ann", zyre.Config{Discard: true})
 		}
 		time.Sleep(70*time.Second + time.Duration(s.seed)*7300*time.Millisecond)
@@ -112,7 +112,7 @@ func (s *leafScene) play(t *testing.T) (took time.Duration) {
 		case leafAddress:
 			s.process(meshtest.Owner).Renumber()
 		}
-		if s.hasOldGateway {
+		if s.losesRequests {
 			lan.Cut(leaf, gateway)
 			defer time.AfterFunc(requestTime, lan.Heal).Stop()
 		}
@@ -252,7 +252,7 @@ func TestSlowBeaconsCostALeafNothing(t *testing.T) {
 	}
 }
 
-// A gateway on 0.7.0 does not answer requests, so a leaf must wait for its next beacon.
+// If the requests of a leaf do not reach a gateway, the leaf must wait for that gateway's next beacon.
 func TestALeafWaitsForARecipientThatDoesNotAnswerRequests(t *testing.T) {
 	writeHello(t)
 	tasks := leafTasks()
@@ -261,7 +261,7 @@ func TestALeafWaitsForARecipientThatDoesNotAnswerRequests(t *testing.T) {
 			if name != "pipe whisper" {
 				long.Only(t)
 			}
-			s := leafScene{leafTask: tasks[name], flags: slowFlag, hasOldGateway: true}
+			s := leafScene{leafTask: tasks[name], flags: slowFlag, losesRequests: true}
 			if took := s.play(t); took < requestTime || took > 32*time.Second {
 				t.Errorf("took %v, want the time until the gateway's next beacon", took)
 			}

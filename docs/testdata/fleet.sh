@@ -4,14 +4,13 @@
 #   docs/testdata/fleet.sh PROGRAM [SECONDS [sensor]]
 # With SECONDS, it stops after the first roll-out, and measures an idle device for that long. With "sensor", it first
 # installs the programs of docs/guide/device-programs.md on that device and its gateway, which needs Python.
-# GUIDE is the path of another version of the guide.
 # Stand-ins replace systemd, sudo and the board's tools. A firmware's first line is its version.
 # shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
 set -euo pipefail
 if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it has started.
 	exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
 fi
-guide=$(<"${GUIDE:-$(dirname "$0")/../guide/devices.md}") idle=${2:-0} kind=${3:-idle}
+guide=$(<"$(dirname "$0")/../guide/devices.md") idle=${2:-0} kind=${3:-idle}
 programs=$(<"$(dirname "$0")/../guide/device-programs.md")
 # shellcheck source=/dev/null
 . "$(dirname "$0")/idle.sh"

@@ -46,7 +46,7 @@ const InboxHeader = "X-INBOX"
 // MirrorHeader is set by "zyre publish --mirror". Its value identifies the host.
 const MirrorHeader = "X-MIRROR"
 
-// TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
+// TopicGroup is the group of the nodes that subscribe to topics. Commands hide groups that
 // begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
 // service name.
 const TopicGroup = ServiceGroup + "topics/#"

@@ -55,7 +55,7 @@ type MirrorRequest struct {
 	mirror.Change
 
 	// Source contains up to two mirror.Tags of the directory and its machine, separated by a space. A request for the
-	// list makes it the source of the copy, unless it IsTrial. Releases up to 0.9.0 ignore both.
+	// list makes it the source of the copy, unless it IsTrial. Release 0.9.0 ignores both.
 	Source  string `json:"source,omitempty"`
 	IsTrial bool   `json:"trial,omitempty"`
 

@@ -62,7 +62,7 @@ func (c *claims) notePeer(ev *zyre.Event) {
 	}
 }
 
-// A senderRequest asks a publisher for its engine.Claim. Releases up to 0.9.0 answer with their newest offer.
+// A senderRequest asks a publisher for its engine.Claim. Release 0.9.0 answers with its newest offer.
 type senderRequest struct {
 	Sender bool `json:"sender,omitempty"`
 }

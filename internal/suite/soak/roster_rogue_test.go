@@ -19,7 +19,7 @@ import (
 )
 
 // startRogue starts a node that has a member's key, ignores the rules, and claims the name gw. One host
-// accepts every key, like an older program. The other takes part in the roster exchange, but sends invalid
+// accepts every key. The other takes part in the roster exchange, but sends invalid
 // rosters.
 func (d *device) startRogue() error {
 	first, cert, err := d.rosterDir.Open()

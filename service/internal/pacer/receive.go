@@ -84,7 +84,7 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 func (p *peer) noteCall(now mono.Time, rest []byte) {
 	p.called = max(now, 1)
 	_, name, _ := bytes.Cut(rest, []byte(" "))
-	if bytes.HasPrefix(name, []byte(naming.MapService)) { // Earlier releases send no naming.UpkeepID.
+	if bytes.HasPrefix(name, []byte(naming.MapService)) { // Third-party members need not send naming.UpkeepID.
 		name, _, _ = bytes.Cut(name, []byte("\n"))
 		if naming.IsUpkeepCall(string(name), nil) {
 			return

@@ -8,8 +8,7 @@
 # The figures are medians of ROUNDS runs, 3 by default. The parallel rsyncs take minutes, so they
 # run once, or not at all with RSYNC=no. An MBITS of 0 removes the limit.
 # It needs root on Linux, rsync, ip and tc. The files are in a directory under TMPDIR, by default
-# /dev/shm. ZYRE is the program to measure; if it is unset, the script builds one. OTHER replaces
-# it on every second receiver.
+# /dev/shm. ZYRE is the program to measure; if it is unset, the script builds one.
 set -euo pipefail
 shopt -s inherit_errexit
 if [[ ${1:-} != --inside ]]; then
@@ -29,7 +28,6 @@ cd "$2"
 shift 2
 (($#)) || set -- 8:64:100 8:32:20 24:32:20
 rounds=${ROUNDS:-3}
-programs=("${OTHER:-$ZYRE}" "$ZYRE")
 export ZYRE_INTERFACE=wire
 unset XDG_CONFIG_HOME XDG_CACHE_HOME
 ip link add switch up type bridge
@@ -76,7 +74,7 @@ by_zyre() {
 	exec 3<>events
 	for n in $(seq "$1"); do
 		# Without the subshell of "on", $! is the receiver itself.
-		HOME=$PWD/home/$n nsenter --target "${hosts[n]}" --net "${programs[n % 2]}" receive "in/$n" >&3 2>"receiver$n.log" &
+		HOME=$PWD/home/$n nsenter --target "${hosts[n]}" --net "$ZYRE" receive "in/$n" >&3 2>"receiver$n.log" &
 		receiving+=($!)
 	done
 	await "$1" READY

@@ -1,7 +1,9 @@
 package farm
 
 import (
+	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -76,7 +78,7 @@ type attempt struct {
 	settle       func()        // reports settlingMark to the dispatcher; nil if the attempt does not expect one
 	settlesError bool          // it also expects one for a failure
 	settling     chan struct{} // closed when that mark has arrived; set together with settle
-	isFailing    bool          // it has reported a failure; set before settling is closed
+	provisional  *exitInfo     // what it has reported; set before settling is closed
 }
 
 func newAttempt(job *Job, w *worker, caps capabilities, options Options) *attempt {
@@ -95,6 +97,7 @@ func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 	} else {
 		a.err = a.callService(ctx, m, cfg)
 	}
+	a.keepSettlingResult()
 	a.live.flush()
 	if a.Took == 0 { // The worker did not report a duration.
 		a.Took = time.Since(a.Began)
@@ -137,10 +140,17 @@ func (a *attempt) addOutput(s Stream, text []byte) error {
 }
 
 func (a *attempt) callOptions() []service.CallOption {
-	return append(a.worker.options(), service.Line(jobHeader, strconv.Itoa(a.Number)))
+	opts := append(a.worker.options(), service.Line(jobHeader, strconv.Itoa(a.Number)))
+	if a.settle != nil {
+		opts = append(opts, service.Line(settleAllHeader, "1"))
+	}
+	if a.settlesError {
+		opts = append(opts, service.Line(settleHeader, "1"))
+	}
+	return opts
 }
 
-// callService sends the job as a plain call, to an instance that is not a Worker.
+// callService sends the job as a plain call, to an instance that has no jobEndpoint.
 func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config) error {
 	if cfg.Timeout > 0 {
 		// Cancel instead of setting a deadline. A deadline is forwarded to the instance, which would
@@ -150,14 +160,20 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 		defer cancel(nil)
 		defer time.AfterFunc(cfg.Timeout, func() { cancel(timeoutError(cfg.Timeout)) }).Stop()
 	}
-	for chunk, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.callOptions()...) {
-		if err != nil && ctx.Err() != nil {
+	call, cancel := a.withTimeToSettle(ctx)
+	defer cancel()
+	prefix := rand.Text()
+	opts := append(a.callOptions(), service.Line(prefixHeader, prefix))
+	for chunk, err := range m.Stream(call, cfg.Service, []byte(a.Input), opts...) {
+		if err != nil && call.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if err != nil {
-			return err
+		if end, isSettling := bytes.CutPrefix(chunk, append([]byte(prefix), settlingMark)); isSettling {
+			err = a.handleChunk(settlingMark, end)
+		} else if err == nil {
+			err = a.addOutput(Stdout, chunk)
 		}
-		if err := a.addOutput(Stdout, chunk); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -174,12 +190,6 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 	}
 	if cfg.Timeout > 0 {
 		opts = append(opts, service.Line(timeoutHeader, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
-	}
-	if a.settle != nil {
-		opts = append(opts, service.Line(settleAllHeader, "1"))
-	}
-	if a.settlesError {
-		opts = append(opts, service.Line(settleHeader, "1"))
 	}
 	body := a.options.encode()
 	if len(body) > 0 {
@@ -215,7 +225,7 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 			return err
 		}
 		if a.settle != nil && !clock.IsClosed(a.settling) {
-			a.isFailing = a.end.Error != ""
+			a.provisional = a.end
 			close(a.settling)
 			a.settle()
 		}

@@ -167,6 +167,7 @@ func (s *stoppable) wantResult(caller *clitest.Command, want Verdict, wasInDoubt
 		s.Errorf("exit code %d, want a job that is %s:\n%s%s", code, want, log, caller.Stderr)
 	}
 	check.Equal(s.T, "the output is printed", strings.Contains(printed, "output on first"), true)
+	check.Equal(s.T, "the summary mentions a retry", strings.Contains(caller.Stderr.String(), "; 1 job retried"), wasInDoubt && want != InDoubt)
 	check.Equal(s.T, "the output is in JUnit", strings.Contains(junit, "output on first"), true)
 	check.Equal(s.T, "JUnit has an attempt in doubt", strings.Contains(junit, `type="in doubt"`), wasInDoubt)
 	check.Equal(s.T, "JUnit has no problem", strings.Contains(junit, `failures="0" errors="0"`), want == OK)

@@ -250,6 +250,7 @@ func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
 	}
 	a.worker.rejectedAt = time.Time{}
 	a.mustMove = false
+	a.wasRerun = a.losses > 0
 	d.judgeWorker(a)
 	d.readReports(a)
 	if a.Verdict == OK || ctx.Err() != nil {

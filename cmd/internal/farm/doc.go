@@ -21,7 +21,8 @@
 // serve", advertises more in its $ping metadata: it states how many jobs it runs concurrently,
 // returns standard error and the exit code, and can run jobs in a copy of the caller's directory
 // (hosted_run.go), between a setup and a teardown (hosted_setup.go). Package tree makes that copy, and
-// manages the disk space. hosted_shutdown.go decides whether a shutdown has left a job in doubt.
+// manages the disk space. hosted_call.go runs plain calls, and hosted_shutdown.go decides whether
+// a shutdown has left a job in doubt.
 //
 // # Returned files
 //

@@ -43,7 +43,7 @@ func (d *dispatcher) drain(ctx context.Context) (err error) {
 		}
 		// It was waiting for a retry, so it must not count as "not run".
 		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
-			last.Reason = "its worker was lost, and no other worker took over"
+			last.Reason = fmt.Sprintf("its worker was %s, and no other worker took over", last.fateOfWorker())
 		}
 		err = cmp.Or(err, d.giveUp(job))
 	}

@@ -127,15 +127,15 @@ func (h *heldTree) reportTeardown(callErr error) {
 		// The call ended normally, so the setup never started.
 	case end == nil:
 		reason := cmp.Or(context.Cause(h.waiting), callErr)
-		h.report(update{notice: fmt.Sprintf("%s has not confirmed %s: %v; that continues there, unless the worker has crashed",
-			h.worker.label(), h.cfg.cleanupName(), reason)})
+		h.report(update{notice: fmt.Sprintf("the result of %s on %s is unknown: %v; the worker continues with it, unless it has crashed",
+			h.cfg.cleanupName(), h.worker.label(), reason)})
 	case end.Error != "":
 		h.showOutput(Teardown, &h.teardown.Output)
-		// After a failed setup, the teardown may have nothing to undo, and no job depended on it.
-		h.report(update{
-			notice:            fmt.Sprintf("--teardown failed on %s: %.1000s", h.worker.label(), end.Error),
-			hasTeardownFailed: h.setupErr == nil,
-		})
+		notice := fmt.Sprintf("--teardown failed on %s: %.1000s", h.worker.label(), end.Error)
+		if h.setupErr != nil { // The teardown may have had nothing to undo, and no job depended on it.
+			notice = "warning: " + notice + "; this does not fail the run, because the --setup had not succeeded there"
+		}
+		h.report(update{notice: notice, hasTeardownFailed: h.setupErr == nil})
 	case end.Exit != 0:
 		h.showOutput(Teardown, &h.teardown.Output) // The worker was shutting down, and has sent a warning instead of an error.
 	}

@@ -40,12 +40,11 @@ func (a *admissions) reserveSettling(size int) (release func(), ok bool) {
 	}, true
 }
 
-// admit counts a job, unless that exceeds the limits of a worker with that many slots. release may be called twice.
-func (a *admissions) admit(caller zyre.ID, slots int) (release func(), ok bool) {
+// admit counts a job, unless that exceeds the share of its caller, or the total. release may be called twice.
+func (a *admissions) admit(caller zyre.ID, share, total int) (release func(), ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	share := slots + spareCalls
-	if a.byCaller[caller] >= share || a.total >= callerShares*share {
+	if a.byCaller[caller] >= share || a.total >= total {
 		return nil, false
 	}
 	if a.byCaller == nil {

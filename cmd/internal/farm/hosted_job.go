@@ -15,12 +15,12 @@ import (
 
 // answerJob runs a job or the setup command of a run, and streams its output and files to the caller.
 func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, error) {
-	release, ok := w.admissions.admit(r.Caller, w.cfg.Slots)
+	share := w.cfg.Slots + spareCalls
+	release, ok := w.admissions.admit(r.Caller, share, callerShares*share)
 	if !ok {
 		return nil, service.ErrBusy
 	}
 	defer release()
-	size := len(r.Body)
 	t, err := w.newTask(ctx, r)
 	if err != nil {
 		return nil, service.Fail(codeBadRequest, err.Error())
@@ -43,19 +43,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	}
 	end, err := w.runInSlot(running, t, run)
 	<-w.slots
-	hasSetupFailed := t.Hook == Setup && err != nil
-	switch {
-	case w.isInDoubt(t, err):
-	case t.beginSettling(ctx, end, err):
-		if unreserve, ok := w.admissions.reserveSettling(size); ok {
-			defer unreserve()
-			release()
-		}
-		t.awaitSettled()
-	case execute.WasKilled(err) || hasSetupFailed:
-		t.awaitSettled()
-	}
-	if w.isInDoubt(t, err) {
+	if w.settle(ctx, t, end, err, release) {
 		return nil, errWorkerStopped
 	}
 	chunk := end.chunk()
@@ -80,8 +68,9 @@ func (w *Worker) newTask(ctx context.Context, r *service.Request) (*Task, error)
 	case options.needsTree() && r.Line(runHeader) == "":
 		return nil, errors.New("--setup and --return need --with")
 	}
-	r.Body = input
 	t := &Task{Request: r, Options: options, Stdout: markedWriter(ctx, r, stdoutMark), Stderr: markedWriter(ctx, r, stderrMark)}
+	t.size = len(r.Body)
+	r.Body = input
 	if options.Setup != "" {
 		t.Hook = Setup
 		return t, nil

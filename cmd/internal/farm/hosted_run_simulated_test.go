@@ -73,7 +73,7 @@ func TestAWorkspaceIsBounded(t *testing.T) {
 		second := start(t.Context(), caller, Config{Tree: snapshot(t, strings.Repeat("2", spaceLimit*2/3))}, 1, "sleep 10s")
 		first.want(t, "", map[string]int{slept: 1})
 		second.want(t, "", map[string]int{slept: 1})
-		if second.countNotices("waiting for space") != 1 {
+		if second.countNotices("its workspace may be full") != 1 {
 			t.Errorf("notices: %q", second.notices)
 		}
 	})

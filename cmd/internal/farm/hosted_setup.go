@@ -112,7 +112,7 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 	// removed only some.
 	areFilesWhole := !setup.task.wasSignaled() && end.Error == ""
 	if isExcused {
-		run.tell("warning: --teardown failed during the worker's shutdown: " + end.Error)
+		run.tell("warning: --teardown was skipped or did not succeed during the worker's shutdown: " + end.Error)
 		end.Error = "" // The setup's servers may already be gone, so this must not fail the run.
 	}
 	if setup.background != nil {

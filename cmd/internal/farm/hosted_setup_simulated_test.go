@@ -123,7 +123,7 @@ func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
 		time.Sleep(30 * time.Second)
 		w.want(t, "<setup setup> <teardown teardown>")
 		r.want(t, "", map[string]int{slept: 1})
-		r.wantNotice(t, "its --setup failed", "--teardown failed on w")
+		r.wantNotice(t, "its --setup failed", "warning: --teardown failed on w", "this does not fail the run")
 	})
 }
 
@@ -217,12 +217,12 @@ func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
 		time.Sleep(time.Minute)
 		lan.Partition(caller.Host)
 		lost.want(t, "", map[string]int{"in doubt: begun its worker was lost": 1})
-		lost.wantNotice(t, "w 770000 has not confirmed the --teardown: the connection was lost")
+		lost.wantNotice(t, "the result of the --teardown on w 770000 is unknown: the connection was lost")
 		lan.Heal()
 		time.Sleep(time.Minute)
 		next := start(t.Context(), caller, cfg, 1, "sleep 1s")
 		next.want(t, "", map[string]int{slept: 1})
-		next.wantNotice(t, "for the teardown of an earlier run")
+		next.wantNotice(t, "a teardown for this directory may still be running")
 		w.want(t, "<setup setup> <job stopped job> <teardown teardown> <setup setup> <job job> <teardown teardown>")
 	})
 }

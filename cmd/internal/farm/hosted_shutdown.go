@@ -1,8 +1,10 @@
 package farm
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -141,15 +143,40 @@ func (t *Task) callerSettles(err error) bool {
 	return ok && t.Line(settleHeader) == "1" && !slices.Contains(toolMissingCodes, failed.Code)
 }
 
-// beginSettling tells the caller that the verdict of a job follows later, and reports whether it did.
-func (t *Task) beginSettling(ctx context.Context, end exitInfo, err error) bool {
-	if !t.callerSettles(err) {
-		return false
+// settle waits for as long as a shutdown can still explain the result err of t, if that delays no other job, and reports
+// whether t is in doubt. Its slot must be free. release ends its admission.
+func (w *Worker) settle(ctx context.Context, t *Task, end exitInfo, err error, release func()) (isInDoubt bool) {
+	hasSetupFailed := t.Hook == Setup && err != nil
+	switch {
+	case w.isInDoubt(t, err):
+	case t.callerSettles(err):
+		if unreserve, ok := w.admissions.reserveSettling(t.size); ok {
+			defer unreserve()
+			release()
+		}
+		t.sendSettling(ctx, end, err)
+		t.awaitSettled()
+	case execute.WasKilled(err) || hasSetupFailed:
+		t.awaitSettled()
 	}
+	isInDoubt = w.isInDoubt(t, err)
+	if isInDoubt && err == nil { // The worker's log shows it as done.
+		what := "a " + cmp.Or(string(t.Hook), "call")
+		if t.Job != 0 {
+			what = fmt.Sprint("job ", t.Job)
+		}
+		w.cfg.Warn(fmt.Errorf("%s is in doubt: %w", what, errSignaled))
+	}
+	return isInDoubt
+}
+
+// sendSettling tells the caller the result of a job whose verdict follows later.
+func (t *Task) sendSettling(ctx context.Context, end exitInfo, err error) {
 	if err != nil {
 		end.Error = err.Error()
+		end.WasKilled = execute.WasKilled(err)
 	}
 	chunk := end.chunk()
 	chunk[0] = settlingMark
-	return t.Send(ctx, chunk) == nil
+	_ = t.Send(ctx, append([]byte(t.Line(prefixHeader)), chunk...)) // It fails only if nobody awaits the verdict.
 }

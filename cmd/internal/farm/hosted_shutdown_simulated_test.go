@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -61,22 +62,24 @@ func TestWhichSignalsPutAJobInDoubt(t *testing.T) {
 		{"its SIGTERM just after the end", signalWorker, 199 * ms, "SIGKILL,SIGTERM,exit 143,fail,guard died,stopped"},
 		{"its SIGTERM too late", signalWorker, 201 * ms, "stopped"},
 	} {
-		var inDoubt []string
-		for job, err := range commandResults {
-			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-				defer serveSignaled(lan, "test", c.offset, c.signal).Close(t.Context())
-				r := start(t.Context(), caller, Config{}, 1, job)
-				r.done.Wait()
-				if result := r.results[1]; result.Verdict == InDoubt {
-					inDoubt = append(inDoubt, job)
-					check.Equal(t, job+": the exit code", result.Exit, noExit)
-				} else {
-					check.Equal(t, job+": passed", result.Verdict == OK, err == nil)
-				}
-			})
+		for _, name := range []string{"test", "test.unit"} {
+			var inDoubt []string
+			for job, err := range commandResults {
+				simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+					defer serveSignaled(lan, name, c.offset, c.signal).Close(t.Context())
+					r := start(t.Context(), caller, Config{Service: name}, 1, job)
+					r.done.Wait()
+					if result := r.results[1]; result.Verdict == InDoubt {
+						inDoubt = append(inDoubt, job)
+						check.Equal(t, job+": the exit code", result.Exit, noExit)
+					} else {
+						check.Equal(t, job+": passed", result.Verdict == OK, err == nil)
+					}
+				})
+			}
+			slices.Sort(inDoubt)
+			check.Equal(t, name+": "+c.name, strings.Join(inDoubt, ","), c.want)
 		}
-		slices.Sort(inDoubt)
-		check.Equal(t, c.name, strings.Join(inDoubt, ","), c.want)
 	}
 }
 
@@ -157,7 +160,7 @@ func TestTheWireFormatOfSettling(t *testing.T) {
 			{"fail", "x-settle-all", "0s " + failed},
 			{"fail", "x-settle", `200ms s{"exit":1,"ms":0,"error":"the command ended with exit code 1"}|` + failed},
 			{"SIGKILL", "x-settle", "200ms " + killed},
-			{"SIGKILL", "x-settle-all", `200ms s{"exit":137,"ms":0,"error":"the command ended with exit code 137 (SIGKILL)"}|` + killed},
+			{"SIGKILL", "x-settle-all", `200ms s{"exit":137,"ms":0,"error":"the command ended with exit code 137 (SIGKILL)","killed":true}|` + killed},
 		} {
 			began := time.Now()
 			response := exchange(t, caller, "test.zyre-job", c.job, "x-job", "1", c.header, "1")
@@ -190,11 +193,42 @@ func TestAnInterruptedRunAwaitsTheVerdictOfASettlingJob(t *testing.T) {
 	}
 }
 
-func TestASettlingJobIsInDoubtIfItsWorkerIsLost(t *testing.T) {
-	for _, job := range []string{"pass", "fail"} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-			defer serveSignaled(lan, "test", 100*time.Millisecond, func(*Worker) { lan.Partition(caller.Host) }).Close(t.Context())
-			start(t.Context(), caller, Config{}, 1, job).want(t, "", map[string]int{"in doubt: its worker was lost": 1})
-		})
+func TestAResultStandsIfItsWorkerIsThenLost(t *testing.T) {
+	for job, want := range map[string]string{
+		"pass":       "ok:",
+		"fail":       "failed: the command ended with exit code 1",
+		"exit 143":   "in doubt: its worker was lost",
+		"SIGKILL":    "in doubt: its worker was lost",
+		"guard died": "in doubt: its worker was lost",
+	} {
+		for _, name := range []string{"test", "test.unit"} {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+				defer serveSignaled(lan, name, 100*time.Millisecond, func(*Worker) { lan.Partition(caller.Host) }).Close(t.Context())
+				cfg := Config{Service: name, Idempotent: !strings.HasPrefix(want, "in doubt")}
+				start(t.Context(), caller, cfg, 1, job).want(t, "", map[string]int{want: 1})
+			})
+		}
 	}
+}
+
+func TestTheSummaryCountsTheJobsThatRanAgainAfterAShutdown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		stops := serveSignaled(lan, "test", 100*time.Millisecond, signalWorker)
+		r := start(t.Context(), caller, Config{Idempotent: true, Wait: time.Minute}, 1, "fail")
+		time.Sleep(5 * time.Second)
+		check.NoError(t, stops.Close(t.Context()))
+		addConfigured(lan, "spare", func(context.Context, string) WorkerConfig {
+			return WorkerConfig{Slots: 1, Run: func(context.Context, *Task) error { return nil }}
+		})
+		r.want(t, "", map[string]int{"ok:": 1})
+		r.wantNotice(t, "was stopped; retrying job 1")
+
+		report := check.Must(openReport(reportConfig{Stderr: io.Discard}))
+		report.Progress(Status{Read: 2, InputDone: true})
+		check.NoError(t, report.count(new(r.results[1])))
+		check.NoError(t, report.count(&Result{Job: &Job{Number: 2}, Verdict: OK}))
+		if got := report.summary(); !strings.HasSuffix(got, ": 2 ok; 1 job retried after a worker was stopped or lost") {
+			t.Errorf("the summary is %q", got)
+		}
+	})
 }

@@ -28,6 +28,7 @@ type Job struct {
 	losses   int        // workers that were lost while running it
 	retries  int        // how many of Config.Retries it has asked for
 	mustMove bool       // it may only run again on a worker that has not tried it
+	wasRerun bool       // it has run again after an attempt that is in doubt
 }
 
 func (j *Job) units() int { return 1 + len(j.Input)/unitBytes }

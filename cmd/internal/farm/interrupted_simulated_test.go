@@ -158,7 +158,7 @@ func TestAWorkerAdmitsAShareOfJobsFromEachCaller(t *testing.T) {
 	var releases []func()
 	for caller, want := range []int{17, 34, 51, 68, 68} {
 		for range 100 {
-			if release, ok := a.admit(zyre.ID{byte(caller)}, 1); ok {
+			if release, ok := a.admit(zyre.ID{byte(caller)}, 17, 68); ok {
 				releases = append(releases, release)
 			}
 		}

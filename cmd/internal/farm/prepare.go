@@ -106,9 +106,9 @@ func (s *preparation) run(ctx context.Context) error {
 }
 
 func (s *preparation) busyNotice() string {
-	text := "waiting for space in the workspace of " + s.worker.label()
+	text := "waiting for " + s.worker.label() + ": it may be shutting down, or its workspace may be full"
 	if s.cfg.hasHooks() {
-		text += ", or for the teardown of an earlier run from this directory"
+		text += ", or a teardown for this directory may still be running"
 	}
 	return text
 }

@@ -40,8 +40,9 @@ const (
 	setupHeader   = "x-setup"   // "1" for the tree of a run that has a setup command
 	orderHeader   = "x-order"   // the size of the tree.Snapshot.Order that precedes the manifest
 
-	settleHeader    = "x-settle"     // "1" if the caller wants settlingMark for a job that fails
-	settleAllHeader = "x-settle-all" // "1" if it wants that for a job that passes or is killed
+	settleHeader    = "x-settle"        // "1" if the caller wants settlingMark for a job that fails
+	settleAllHeader = "x-settle-all"    // "1" if it wants that for a job that passes or is killed
+	prefixHeader    = "x-settle-prefix" // random text that precedes settlingMark in a plain call, whose other chunks are output
 )
 
 // The first byte of each chunk of a response identifies its type. Returned files use two more.
@@ -59,6 +60,7 @@ const (
 const (
 	codeBadRequest = 400
 	codeNoEndpoint = 404 // the worker is shutting down, or another program has replaced it
+	codeTimeout    = 408 // the caller has stopped reading
 	codeNoRun      = 410 // the worker no longer holds the tree; the job did not start
 	codeStopped    = 502 // a shutdown has signaled the job; matches service.ErrInDoubt
 	codeFailed     = 500 // the job failed; its exitInfo was sent first
@@ -70,6 +72,7 @@ type exitInfo struct {
 	Millis     int64  `json:"ms"`
 	NotStarted bool   `json:"not_started,omitempty"` // so it is safe to run the job elsewhere
 	Error      string `json:"error,omitempty"`       // why a teardown or a settling job has failed
+	WasKilled  bool   `json:"killed,omitempty"`      // another program seems to have ended the settling job
 }
 
 func (e exitInfo) chunk() []byte {

@@ -57,6 +57,7 @@ type runReport struct {
 	results  int      // their sum
 	resumed  int      // results taken from the job log
 	stale    int      // resumed results that were produced with a different tree
+	rerun    int      // results of jobs that ran again after an attempt in doubt
 	listed   []string // a line for each job that was not ok
 
 	flaky       int // results that were ok only after a retry
@@ -194,6 +195,9 @@ func (r *runReport) count(result *Result) error {
 	if len(r.cfg.Reports) > 0 {
 		r.tests.add(result)
 	}
+	if result.wasRerun {
+		r.rerun++
+	}
 	if result.IsFlaky {
 		r.flaky++
 		r.listedFlaky = appendListed(r.listedFlaky, result)
@@ -284,6 +288,9 @@ func (r *runReport) summary() string {
 	}
 	add(r.status.Read-r.results, "not run")
 	text := fmt.Sprintf("%s in %s: %s", console.Count(r.status.Read, "job"), console.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
+	if r.rerun > 0 {
+		text += fmt.Sprintf("; %s retried after a worker was stopped or lost", console.Count(r.rerun, "job"))
+	}
 	if r.resumed > 0 {
 		text += fmt.Sprintf("; %d from the job log", r.resumed)
 	}

@@ -57,7 +57,7 @@ func (r *runReport) print(result *Result) error {
 		return r.printRaw(result)
 	}
 	for _, earlier := range result.Retried {
-		if err := r.printText(titleAs("RETRIED", earlier), earlier); err != nil {
+		if err := r.printText(titleAs("RETRIED", earlier)+": "+console.Escape(earlier.Reason), earlier); err != nil {
 			return err
 		}
 	}

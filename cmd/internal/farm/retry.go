@@ -116,13 +116,22 @@ func (d *dispatcher) handleFailure(a *attempt) error {
 		}
 		return d.giveUp(job)
 	}
-	if a.Verdict == InDoubt {
-		d.observer.Notice(fmt.Sprintf("%s was lost; retrying job %d", a.worker.label(), a.Number))
-	} else if a.launch != notLaunched {
+	switch {
+	case a.Verdict == InDoubt:
+		d.observer.Notice(fmt.Sprintf("%s was %s; retrying job %d", a.worker.label(), a.fateOfWorker(), a.Number))
+	case a.launch != notLaunched:
 		d.observer.Notice(fmt.Sprintf("retrying job %d, which failed on %s: %s", a.Number, a.worker.label(), a.Reason))
 	}
 	d.requeue(job)
 	return nil
+}
+
+// fateOfWorker returns the word for what has happened to the worker of an attempt that is in doubt.
+func (a *attempt) fateOfWorker() string {
+	if a.Reason == reasonLost {
+		return "lost"
+	}
+	return "stopped"
 }
 
 // isOwedRetry reports whether a retry that could not start should go back to a worker on which the

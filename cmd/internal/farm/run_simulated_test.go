@@ -98,7 +98,7 @@ func TestAFailedPreparationIsRetried(t *testing.T) {
 		"shutting down": {[]error{service.Fail(404, ""), service.Fail(404, "")}, 31 * time.Second, []string{"it is shutting down"}},
 		"released":      {[]error{nil}, 30 * time.Second, []string{"it is shutting down"}},
 		"failed":        {[]error{service.Fail(500, "disk full")}, 30 * time.Second, []string{"gets no jobs: disk full"}},
-		"full":          {[]error{service.ErrBusy, service.ErrBusy}, 2 * time.Second, []string{"waiting for space"}},
+		"full":          {[]error{service.ErrBusy, service.ErrBusy}, 2 * time.Second, []string{"its workspace may be full"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {

@@ -3,10 +3,12 @@ package farm
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/service"
 )
 
 // A job is settling while its worker waits to see whether a shutdown has ended its command. The next job
@@ -37,7 +39,7 @@ func (d *dispatcher) beginSettling(a *attempt) {
 // isFailureSettling reports whether the command of a settling job has failed.
 func (d *dispatcher) isFailureSettling() bool {
 	for a := range d.settling {
-		if a.isFailing {
+		if a.provisional.Error != "" {
 			return true
 		}
 	}
@@ -60,6 +62,20 @@ func (a *attempt) withTimeToSettle(ctx context.Context) (context.Context, contex
 	return call, func() {
 		stop()
 		cancel()
+	}
+}
+
+// keepSettlingResult lets the result of a settling job stand if its verdict has not arrived. A command that was killed
+// has no result, because whatever killed it may have killed its worker too.
+func (a *attempt) keepSettlingResult() {
+	_, hasFailed := errors.AsType[*service.Failure](a.err)
+	hasVerdict := a.err == nil || hasFailed
+	switch {
+	case hasVerdict || a.provisional == nil || a.provisional.WasKilled:
+	case a.provisional.Error == "":
+		a.err = nil
+	default:
+		a.err = service.Fail(codeFailed, a.provisional.Error)
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A Task is a plain call, a job or a hook that a Worker runs.
@@ -31,6 +31,7 @@ type Task struct {
 
 	Adopt func(*execute.Background) // receives the background processes of a setup; otherwise nil
 
+	size      int        // bytes in the request, including its options
 	broadcast *broadcast // the first one since the task began
 	endedAt   time.Time  // when its command ended
 }
@@ -69,6 +70,7 @@ type Worker struct {
 	beginClosing context.CancelFunc
 	admissions   admissions
 	signals      *signalLog
+	rejected     chan zyre.ID // offers the callers that answerEndpoint rejects to sendUnlessStuck
 
 	mu           sync.Mutex
 	runs         map[runKey]*hostedRun // guarded by mu
@@ -81,6 +83,7 @@ type Worker struct {
 func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	w := &Worker{cfg: cfg, guard: hooks.Guard(m.Node()), slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
 	w.signals = cmp.Or(cfg.signals, &signalLog{})
+	w.rejected = make(chan zyre.ID)
 	w.unpacking = make(chan struct{}, 1)
 	w.closing, w.beginClosing = context.WithCancel(context.Background())
 	var err error
@@ -94,7 +97,7 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 		}
 	}
 	if strings.Contains(cfg.Service, ".") {
-		serve("", w.answerCall, service.Parallel(cfg.Slots))
+		serve("", w.answerEndpoint, service.Parallel(callerShares*(cfg.Slots+maxSettling)))
 		return w, err
 	}
 	metadata := map[string]string{slotsKey: strconv.Itoa(cfg.Slots), optionsKey: "1"}
@@ -150,27 +153,4 @@ func (w *Worker) takeSlot(ctx context.Context) bool {
 	case <-ctx.Done():
 	}
 	return false
-}
-
-func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
-	t := &Task{Request: r, Stdout: stdout}
-	if !w.beginTask(ctx, t) { // The service limits plain calls itself, so only jobs can cause a wait.
-		return nil, service.ErrBusy
-	}
-	defer func() { <-w.slots }()
-	err := w.cfg.Run(ctx, t)
-	t.noteEnd()
-	if execute.WasKilled(err) { // Waiting after any other result would slow down every call.
-		t.awaitSettled()
-	}
-	if !w.isInDoubt(t, err) {
-		return nil, err
-	}
-	// A caller of 0.9.0 lets a job wait for another worker only after this error, but then discards its output.
-	hasExited := !execute.WasKilled(err) && !errors.Is(err, execute.ErrStopped)
-	if isJob := r.Line(jobHeader) != ""; isJob && hasExited {
-		return nil, errWorkerStopped
-	}
-	return nil, naming.Interrupted(cmp.Or(err, errSignaled)) // An idempotent call then moves to another worker.
 }

@@ -17,9 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// serve starts a Worker with one slot on a new host, and waits until it has been discovered.
+// serve starts a Worker with at least one slot on a new host, and waits until it has been discovered.
 func serve(lan *zyretest.LAN, cfg WorkerConfig) *Worker {
-	cfg.Slots = 1
+	cfg.Slots = max(cfg.Slots, 1)
+	if cfg.Warn == nil {
+		cfg.Warn = func(error) {}
+	}
 	w := check.Must(Serve(meshtest.AddHost(lan, "w").Mesh, cfg))
 	time.Sleep(2 * time.Second)
 	return w

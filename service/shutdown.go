@@ -37,6 +37,7 @@ type shutdown struct {
 	stoppingAt        mono.Time
 	reached           []*Service // the adjacent endpoints that it is waiting for, newest first
 	reachedAt         mono.Time
+	runsEnd           mono.Time // when the calls that it has found running there are interrupted; mono.Never afterwards
 	sealed            []*Service
 	hasExplainedOrder bool // the warning about a layer that closes before its handlers was logged
 }
@@ -94,6 +95,7 @@ func (m *Mesh) reach(newest *Service) (older []*Service) {
 	}
 	m.reached = append([]*Service{newest}, older...)
 	m.reachedAt = m.clock.Now()
+	m.runsEnd = m.reachedAt.Add(m.engine.DrainTimeout())
 	m.changed.Broadcast()
 	return older
 }
@@ -130,7 +132,7 @@ func (m *Mesh) sealInTime(ctx context.Context) {
 // sealDue seals the endpoints whose time has come. It returns their services, and when the next one is due. The
 // caller must hold mu.
 func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Time) {
-	next = mono.Never
+	next = m.interruptLateRuns(now)
 	endpoints := m.applicationEndpoints()
 	for _, s := range endpoints {
 		if s.isClosing {
@@ -151,6 +153,20 @@ func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Ti
 	}
 	slices.Sort(services)
 	return services, next
+}
+
+// interruptLateRuns cancels the calls that Shutdown has found running once their time is up, even if their endpoint is
+// still open. It returns when that will be. The caller must hold mu.
+func (m *Mesh) interruptLateRuns(now mono.Time) mono.Time {
+	if m.runsEnd > now {
+		return m.runsEnd
+	}
+	m.runsEnd = mono.Never
+	for _, s := range m.reached {
+		m.engine.InterruptMarkedRuns(s.offer)
+	}
+	m.perform()
+	return mono.Never
 }
 
 // sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.

@@ -125,17 +125,26 @@ func TestAdjacentEndpointsStayOpenWhileOneFinishesItsCalls(t *testing.T) {
 	}
 }
 
-func TestEndpointsThatHangKeepEachOtherOpenFor30Seconds(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
-		for _, name := range []string{"older", "newer"} {
-			serve(t, bob.Mesh, name, answersAs("bob"))
-			go ann.Mesh.Call(t.Context(), name, []byte("1h"))
-		}
-		time.Sleep(2 * time.Second)
-		began := time.Now()
-		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
-		check.Equal(t, "duration", time.Since(began).Round(time.Second), time.Minute)
-	})
+func TestCallsThatHangGet30SecondsInTotal(t *testing.T) {
+	for _, newer := range []string{"1h", "500ms"} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			serve(t, bob.Mesh, "older", answersAs("bob"))
+			serve(t, bob.Mesh, "newer", answersAs("bob"))
+			go ann.Mesh.Call(t.Context(), "older", []byte("1h"))
+			for range 3 {
+				time.Sleep(700 * ms)
+				go func() {
+					for result := "bob"; result == "bob"; {
+						result = resultOf(ann, "newer", newer, service.NoWait())
+					}
+				}()
+			}
+			time.Sleep(time.Second)
+			began := time.Now()
+			check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+			check.Equal(t, "duration", time.Since(began).Truncate(time.Second), 30*time.Second)
+		})
+	}
 }
 
 func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {

@@ -48,20 +48,20 @@ type rank uint8
 const (
 	rankGood     rank = iota
 	rankLate          // a call timed out there, and no probe is due
+	rankLacking       // it recently lacked the endpoint, as one that has just started does; asking again is cheap
 	rankStopping      // its node shuts down
 	rankSilent        // it has failed its PING
-	rankLacking       // it recently lacked the endpoint
 	ranks
 )
 
 func (in *instance) rank(now mono.Time, name string) rank {
 	switch {
-	case in.lacks(now, name):
-		return rankLacking
 	case in.silent:
 		return rankSilent
 	case in.isStopping:
 		return rankStopping
+	case in.lacks(now, name):
+		return rankLacking
 	case now < in.penalty.probeAt:
 		return rankLate
 	}
@@ -117,12 +117,15 @@ func (ch *choice) best(now mono.Time, c *Call) []*instance {
 	isGood := func(in *instance) bool { return in.rank(now, c.req.Name) == rankGood }
 	mayWait := !c.req.NoWait && c.backoff < busyBackoff.Max
 	avoidsLate := mayWait && slices.ContainsFunc(ch.occupied, isGood)
+	// A stopping instance is worse than a late one, even while that is being avoided.
+	isLate := func(in *instance) bool { return in.rank(now, c.req.Name) == rankLate }
+	avoidsStopping := avoidsLate && slices.ContainsFunc(ch.free, isLate)
 	bestRank := ranks
 	best := ch.free[:0]
 	for _, in := range ch.free {
 		r := in.rank(now, c.req.Name)
 		switch {
-		case avoidsSilent && in.silent, avoidsLate && r == rankLate:
+		case avoidsSilent && in.silent, avoidsLate && r == rankLate, avoidsStopping && r == rankStopping:
 		case r < bestRank:
 			bestRank = r
 			best = append(best[:0], in)

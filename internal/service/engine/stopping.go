@@ -54,6 +54,15 @@ func (o *Offer) MarkRuns() {
 // HasMarkedRuns reports whether a handler that began before the last MarkRuns is still running.
 func (o *Offer) HasMarkedRuns() bool { return o.markedRuns > 0 }
 
+// InterruptMarkedRuns cancels the handlers that HasMarkedRuns reports, and fails their calls.
+func (e *Engine) InterruptMarkedRuns(o *Offer) {
+	for _, a := range o.answersByAge() {
+		if a.run.phase == running && a.run.marks < o.marks {
+			e.giveUp(a, serviceEnded)
+		}
+	}
+}
+
 // Seal is like Drain, but nested calls are still served until Drain is called.
 func (e *Engine) Seal(now mono.Time, o *Offer) {
 	o.sealed = true

@@ -86,6 +86,9 @@ func readVersion(path string) (string, error) {
 	}
 	text := string(textfile.ToUTF8(head))
 	if end := strings.IndexAny(text, "\n\r\x00"); end >= 0 {
+		if end <= 1 && text[end] == 0 && strings.Trim(text[end:], "\x00") != "" {
+			return "", errors.New("it has a zero byte at its start: save the file as UTF-8") // One character would pass for the version.
+		}
 		text = text[:end]
 	}
 	if text = strings.TrimSpace(text); text == "" {

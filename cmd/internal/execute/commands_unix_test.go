@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -160,12 +161,12 @@ func TestDrainLimitsTheWait(t *testing.T) {
 	})
 }
 
-// shutDown sends SIGTERM to zyre, the guard and the script, which must have said the last two IDs.
+// shutDown sends SIGTERM to zyre, its children and the script, which must have said the IDs of its guard and itself.
 func (r *trial) shutDown() {
 	var guard, script int
 	_, err := fmt.Sscan(r.nextLine(), &guard, &script)
 	r.must(err)
-	r.must(syscall.Kill(guard, syscall.SIGTERM))
+	hosttest.SignalChildren(r.t, r.zyre.Process.Pid, syscall.SIGTERM)
 	r.signal(syscall.SIGTERM)
 	r.wantPrinted(r.output, "another Ctrl-C or SIGTERM")
 	r.must(syscall.Kill(-script, syscall.SIGTERM))

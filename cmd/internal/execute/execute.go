@@ -62,8 +62,8 @@ type Command struct {
 	// Warn, if set, receives a copy of each warning about the command's processes.
 	Warn func(text string)
 
-	// Signaled is set by Run if the command's guard received SIGTERM before the command exited, which means that all
-	// processes did (see Supervisor.OnSIGTERM). It stays false for a command that ignores that signal.
+	// Signaled is set by Run if all processes received SIGTERM before the command exited
+	// (see Supervisor.OnSIGTERM). It stays false for a command that ignores that signal.
 	Signaled bool
 }
 

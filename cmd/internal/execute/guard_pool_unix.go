@@ -21,8 +21,9 @@ const maxIdleGuards = 8
 type guardPool struct {
 	onSIGTERM func() // see Supervisor.OnSIGTERM; may be nil
 
-	mu   sync.Mutex
-	idle []*guardProcess // guarded by mu
+	mu      sync.Mutex
+	idle    []*guardProcess // guarded by mu
+	witness *witness        // guarded by mu; nil until the first guard starts
 }
 
 // A guardProcess is zyre's handle to a guard.
@@ -37,17 +38,18 @@ type guardProcess struct {
 const maxResponses = 3
 
 // listen receives the guard's responses, even while it is idle.
-func (r *guardProcess) listen(onSIGTERM func()) {
+func (r *guardProcess) listen(w *witness, onSIGTERM func()) {
 	defer close(r.responses)
 	for {
 		var next response
 		if r.channel.receive(&next) != nil {
 			return
 		}
-		if next.GotSIGTERM {
-			onSIGTERM()
-		} else {
+		if !next.GotSIGTERM {
+			next.Signaled = next.Signaled && w.confirms()
 			r.responses <- next
+		} else if w.confirms() {
+			onSIGTERM()
 		}
 	}
 }
@@ -101,11 +103,15 @@ func (pool *guardPool) take() (r *guardProcess, isNew bool, err error) {
 		r = pool.idle[last]
 		pool.idle = pool.idle[:last]
 	}
+	if pool.witness == nil {
+		pool.witness = startWitness()
+	}
+	w := pool.witness
 	pool.mu.Unlock()
 	if r != nil {
 		return r, false, nil
 	}
-	r, err = pool.startGuard()
+	r, err = pool.startGuard(w)
 	return r, true, err
 }
 
@@ -129,9 +135,12 @@ func (pool *guardPool) close() {
 		_ = r.shutDown() // It was idle.
 	}
 	pool.idle = nil
+	if pool.witness != nil {
+		pool.witness.close()
+	}
 }
 
-func (pool *guardPool) startGuard() (*guardProcess, error) {
+func (pool *guardPool) startGuard(w *witness) (*guardProcess, error) {
 	self, err := selfPath()
 	if err != nil {
 		return nil, err
@@ -159,7 +168,7 @@ func (pool *guardPool) startGuard() (*guardProcess, error) {
 	if pool.onSIGTERM != nil {
 		_ = r.channel.send(request{ReportSIGTERM: true}) // If the guard has died, the next request fails too.
 	}
-	go r.listen(pool.onSIGTERM)
+	go r.listen(w, pool.onSIGTERM)
 	return r, nil
 }
 

@@ -36,9 +36,8 @@ func NewSupervisor() *Supervisor {
 	return s
 }
 
-// OnSIGTERM makes the supervisor call f whenever one of its guards receives SIGTERM. zyre never sends that signal to
-// a guard, and a guard has its own process group, so the sender is signaling all processes, as a machine does when
-// it shuts down. f must not block. Call OnSIGTERM before Run. It has no effect on Windows.
+// OnSIGTERM makes the supervisor call f whenever one of its guards receives a SIGTERM that was sent to all
+// processes, as when a machine shuts down. f must not block. Call OnSIGTERM before Run. It has no effect on Windows.
 func (s *Supervisor) OnSIGTERM(f func()) { s.guards.onSIGTERM = f }
 
 // Close stops all commands and any background processes of earlier ones, and waits until they have

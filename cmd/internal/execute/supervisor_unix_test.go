@@ -254,6 +254,7 @@ func TestAGuardReportsSIGTERM(t *testing.T) {
 	}
 	r := startScript(t.Context(), t, s, Command{NoDaemons: true}, `echo $PPID; read line; { while kill -0 $$; do :; done; } &`)
 	guard := r.line()
+	s.guards.witness.close() // as if it had been signaled
 	wantReport(guard, "while its command runs")
 	r.input.Close()
 	r.wantEnd("", nil)
@@ -267,6 +268,8 @@ func TestSIGTERMForAGuardMarksOnlyItsCurrentCommand(t *testing.T) {
 	s := newSupervisor(t)
 	report, reported := io.Pipe()
 	s.OnSIGTERM(func() { reported.Close() })
+	s.guards.witness = startWitness()
+	s.guards.witness.close() // as if it had been signaled
 	first := &Command{Script: "kill $PPID; cat", Stdin: report, Stdout: io.Discard, Stderr: io.Discard}
 	next := &Command{Script: ":", Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
 	err := errors.Join(s.Run(t.Context(), first), s.Run(t.Context(), next))
@@ -278,12 +281,23 @@ func TestSIGTERMForAGuardMarksOnlyItsCurrentCommand(t *testing.T) {
 	}
 }
 
+func TestSIGTERMForOnlyTheGuardIsNotAShutdown(t *testing.T) {
+	s := newSupervisor(t)
+	s.OnSIGTERM(func() { t.Error("a shutdown was reported") })
+	c := &Command{Script: "kill $PPID; sleep 0.1", Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
+	if err := s.Run(t.Context(), c); err != nil || c.Signaled {
+		t.Errorf("it is signaled: %t; %v", c.Signaled, err)
+	}
+	s.Close()
+	<-s.guards.witness.exited
+}
+
 func TestIdleGuardsAreLimited(t *testing.T) {
 	s := newSupervisor(t)
 	var last *guardProcess
 	for range 9 {
 		var err error
-		if last, err = s.guards.startGuard(); err != nil {
+		if last, err = s.guards.startGuard(nil); err != nil {
 			t.Fatal(err)
 		}
 		s.guards.keep(last)

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A stoppable is a worker in its own process, which runs each job as a shell script.
@@ -87,19 +88,25 @@ func (s *stoppable) drain() {
 // signalAll signals all processes. If the job comes first, the worker has seen it end before the others follow.
 func (s *stoppable) signalAll(sig syscall.Signal, isJobFirst bool) {
 	if !isJobFirst {
+		hosttest.SignalChildren(s.T, s.zyre.Process.Pid, sig)
 		s.zyre.Process.Signal(sig)
-		syscall.Kill(s.guard, sig)
 	}
 	began := time.Now()
 	syscall.Kill(-s.job, sig)
 	if isJobFirst {
 		s.want("job 1 from")
-		syscall.Kill(s.guard, sig)
+		hosttest.SignalChildren(s.T, s.zyre.Process.Pid, sig)
 		s.zyre.Process.Signal(sig)
 		if time.Since(began) >= lifecycle.SignalGap {
 			s.Skip("this machine is too busy to send the signals in time")
 		}
 	}
+}
+
+// drainByExecutable signals the processes that have the executable of zyre, as start-stop-daemon --exec does.
+func (s *stoppable) drainByExecutable() {
+	check.NoError(s.T, syscall.Kill(s.guard, syscall.SIGTERM))
+	s.drain()
 }
 
 var waysToStop = []struct {
@@ -109,6 +116,7 @@ var waysToStop = []struct {
 	isInDoubt bool
 }{
 	{"SIGTERM to zyre", nil, (*stoppable).drain, false},
+	{"SIGTERM to zyre and its guard", nil, (*stoppable).drainByExecutable, false},
 	{"SIGTERM to all, zyre first", nil, func(s *stoppable) { s.signalAll(syscall.SIGTERM, false) }, true},
 	{"SIGTERM to all, the job first", nil, func(s *stoppable) { s.signalAll(syscall.SIGTERM, true) }, true},
 	{"SIGKILL to zyre", nil, func(s *stoppable) { s.zyre.Process.Kill() }, true},
@@ -178,7 +186,7 @@ func TestAPlainCallWithATrapDoesNotSucceedInAShutdown(t *testing.T) {
 	s := startStoppable(t)
 	caller := s.call("trap 'exit 0' TERM; "+pause, "-")
 	s.terminate()
-	syscall.Kill(s.guard, syscall.SIGTERM)
+	hosttest.SignalChildren(s.T, s.zyre.Process.Pid, syscall.SIGTERM)
 	s.want("for 1 command to finish")
 	syscall.Kill(-s.job, syscall.SIGTERM)
 	clitest.WantEnd(t, caller, caller.Exit(), cli.ExitFailure, "a shutdown signaled it")

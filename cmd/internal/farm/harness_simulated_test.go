@@ -198,3 +198,12 @@ func snapshot(t *testing.T, text string) *tree.Snapshot {
 func simulate(t *testing.T, test func(*testing.T, *zyretest.LAN, *meshtest.Host)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, meshtest.AddHost(lan, "caller")) })
 }
+
+func (r *run) wantNotice(t *testing.T, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if r.countNotices(part) != 1 {
+			t.Errorf("want %q once in %q", part, r.notices)
+		}
+	}
+}

@@ -74,15 +74,6 @@ func withHooks(t *testing.T, setup, teardown string) Config {
 	return Config{Tree: snapshot(t, "x"), Options: Options{Setup: setup, Teardown: teardown}}
 }
 
-func (r *run) wantNotice(t *testing.T, parts ...string) {
-	t.Helper()
-	for _, part := range parts {
-		if r.countNotices(part) != 1 {
-			t.Errorf("want %q once in %q", part, r.notices)
-		}
-	}
-}
-
 func TestARunWaitsForItsTeardown(t *testing.T) {
 	long.ParallelIfQuick(t)
 	for _, setup := range long.Pick([]string{"sleep 1s"}, []string{"sleep 1s", ""}) {

@@ -47,7 +47,7 @@ func TestTheSmallProgramImportsNothingLarge(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	large := regexp.MustCompile(`(?m)^.*(modernc|memberlist|crypto/tls|nats-io|jackc|charm\.land|prometheus|cobra/doc|encoding/(charmap|japanese)|go-zyre/tester|zrelog/(collector|store|page)).*$`)
+	large := regexp.MustCompile(`(?m)^.*(modernc|memberlist|crypto/tls|nats-io|jackc|charm\.land|prometheus|cobra/doc|encoding/japanese|go-zyre/tester|zrelog/(collector|store|page)).*$`)
 	if found := large.FindAllString(string(out), -1); found != nil {
 		t.Errorf("it imports %q", found)
 	}

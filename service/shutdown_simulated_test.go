@@ -170,7 +170,7 @@ func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
 				resultOf(ann, "job", takes.String())
 			}
 			if c.isLate {
-				go resultOf(ann, "job", "1.5s") // It keeps the other endpoint open.
+				go resultOf(ann, "job", "9s") // It keeps the other endpoint open.
 				time.AfterFunc(1200*ms, func() { resultOf(ann, "slow", "20s") })
 			} else {
 				go resultOf(ann, "slow", "20s")

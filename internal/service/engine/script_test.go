@@ -102,6 +102,10 @@ func (s *script) instance(verb string, a *enginetest.Line) bool {
 		s.e.Drain(s.now, s.offers[a.Word()])
 	case "seal":
 		s.e.Seal(s.now, s.offers[a.Word()])
+	case "mark":
+		s.offers[a.Word()].MarkRuns()
+	case "interrupt":
+		s.e.InterruptMarkedRuns(s.offers[a.Word()])
 	case "has-keys":
 		s.line("%v", s.e.HasKeys(a.Word()))
 	case "served":

@@ -198,6 +198,7 @@ func (p *proxy) Listen(network, address string) (net.Listener, error) {
 	if isInbox {
 		protocol = protocolReports
 		cfg.Identity = identityOf(p.id)
+		cfg.Acks = true
 		cfg.Divert = func(outer net.Conn, b []byte) { p.divert(outer, b, hiddenAddr, tap{}) }
 	}
 	front, err := link.Listen(context.Background(), address, cfg, func(outer *link.Conn) {

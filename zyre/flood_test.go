@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -111,13 +112,21 @@ type hostile interface {
 	attack(t *testing.T, target string)
 }
 
+// dialHostile connects, or returns nil. On a busy host, a later client can displace the connection before Dial returns.
+func dialHostile(t *testing.T, target string) net.Conn {
+	c, err := net.Dial("tcp", target)
+	if err != nil && !errors.Is(err, syscall.ECONNRESET) {
+		t.Error(err)
+	}
+	return c
+}
+
 // raw is sent unchanged, in place of a greeting.
 type raw string
 
 func (r raw) attack(t *testing.T, target string) {
-	c, err := net.Dial("tcp", target)
-	if err != nil {
-		t.Error(err)
+	c := dialHostile(t, target)
+	if c == nil {
 		return
 	}
 	defer c.Close()
@@ -128,9 +137,8 @@ func (r raw) attack(t *testing.T, target string) {
 type dealer string
 
 func (d dealer) attack(t *testing.T, target string) {
-	nc, err := net.Dial("tcp", target)
-	if err != nil {
-		t.Error(err)
+	nc := dialHostile(t, target)
+	if nc == nil {
 		return
 	}
 	id := zre.AppendIdentity(nil, randomID())

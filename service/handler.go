@@ -42,7 +42,9 @@ func (x *execution) call(began mono.Time) (body []byte, failure *Failure) {
 		}
 		x.endedAt = x.mesh.clock.Now()
 		x.mesh.mu.Lock()
-		if cause != ownFailure {
+		if cause == noSlot {
+			x.mesh.engine.FoundNoSlot(x.endedAt, x.engineRun)
+		} else if cause != ownFailure {
 			x.noteInterruption(cause)
 		}
 		if failure != engine.Busy {

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// failureCause is what the error of a handler says about a shutdown.
+// failureCause is what the error of a handler says about a shutdown, or about its slots.
 type failureCause uint8
 
 const (
@@ -18,6 +18,7 @@ const (
 	cutShort                         // a context or a nested call has ended early
 	layerClosed                      // something that the handler uses is closed
 	programEnded                     // the handler reports the interruption itself
+	noSlot                           // the handler is full, which is not a failure
 )
 
 // causeOf classifies the error of a handler, which has been converted to f.
@@ -26,6 +27,8 @@ func causeOf(err error, f *Failure) failureCause {
 	_, hasCode := errors.AsType[*Failure](err)
 	isInterrupted := errors.Is(err, naming.ErrInterrupted)
 	switch {
+	case f == engine.Busy && errors.Is(err, naming.ErrNoSlot):
+		return noSlot
 	case f.Code < engine.CodeFailed:
 		return ownFailure
 	case isInterrupted && isNested:

@@ -27,6 +27,10 @@ var ErrServiceEnded = errors.New("the service has ended")
 // handler returns an error that matches it if only the handler knows that.
 var ErrInterrupted = errors.New("the call was interrupted")
 
+// ErrNoSlot is matched, together with service.ErrBusy, by the error of a handler that limits its own concurrency,
+// and is full.
+var ErrNoSlot = errors.New("the handler has no free slot")
+
 // RefusedVerb returns the denied verb if a FAIL response was caused by the rules, and "" otherwise. It
 // checks the text, because a handler may use the same code for its own reasons.
 func RefusedVerb(code int, text string) string {

@@ -8,17 +8,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// stuckTimeout is how long a caller may leave its response unread while others need its slot. Package service has the same.
-const stuckTimeout = 30 * time.Second
-
-var errCallerStuck = service.Fail(codeTimeout, "the caller has stopped reading the answer, and other callers are waiting")
+// errNoSlot is ErrBusy, and lets package service take the slot of a caller that has stopped reading.
+var errNoSlot = errtext.New(service.ErrBusy.Error(), service.ErrBusy, naming.ErrNoSlot)
 
 // answerCall runs a plain call that package service has admitted.
 func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	return nil, w.runCall(ctx, r, func(chunk []byte) error { return r.Send(ctx, chunk) }, func() {})
+	return nil, w.runCall(ctx, r, func() {})
 }
 
 // answerEndpoint runs a call to a name with an endpoint. Jobs arrive there too, because the roster may allow no other
@@ -27,40 +26,17 @@ func (w *Worker) answerEndpoint(ctx context.Context, r *service.Request) ([]byte
 	release, ok := w.admissions.admit(r.Caller, max(w.cfg.Slots/callerShares, 1), w.cfg.Slots)
 	if !ok {
 		if len(w.slots) == w.cfg.Slots {
-			select {
-			case w.rejected <- r.Caller:
-			default:
-			}
+			return nil, errNoSlot
 		}
 		return nil, service.ErrBusy
 	}
 	defer release()
-	return nil, w.runCall(ctx, r, func(chunk []byte) error { return w.sendUnlessStuck(ctx, r, chunk) }, release)
-}
-
-// sendUnlessStuck sends a chunk, but gives up if another caller is rejected after stuckTimeout.
-func (w *Worker) sendUnlessStuck(ctx context.Context, r *service.Request, chunk []byte) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	defer time.AfterFunc(stuckTimeout, func() {
-		for ctx.Err() == nil {
-			select {
-			case other := <-w.rejected:
-				if other != r.Caller {
-					cancel(errCallerStuck)
-				}
-			case <-ctx.Done():
-			}
-		}
-	}).Stop()
-	if err := r.Send(ctx, chunk); err != nil {
-		return cmp.Or(context.Cause(ctx), err)
-	}
-	return nil
+	return nil, w.runCall(ctx, r, release)
 }
 
 // runCall runs the command for a plain call. release ends its admission.
-func (w *Worker) runCall(ctx context.Context, r *service.Request, stdout execute.WriterFunc, release func()) error {
+func (w *Worker) runCall(ctx context.Context, r *service.Request, release func()) error {
+	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
 	t := &Task{Request: r, Stdout: stdout, size: len(r.Body)}
 	if !w.beginTask(ctx, t) { // Plain calls are limited before this, so only jobs can cause a wait.
 		return service.ErrBusy

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"sync"
 	"testing"
 	"time"
 
@@ -50,6 +51,7 @@ func TestAnEndpointHasTheLimitsOfAService(t *testing.T) {
 }
 
 func TestACallerThatStopsReadingLosesItsSlotToAnother(t *testing.T) {
+	const stuckTimeout = 30 * time.Second // as in package service
 	flood := func(_ context.Context, task *Task) (err error) {
 		for err == nil && len(task.Body) > 0 {
 			_, err = task.Stdout.Write(make([]byte, 32<<10))
@@ -73,6 +75,45 @@ func TestACallerThatStopsReadingLosesItsSlotToAnother(t *testing.T) {
 			defer cancel()
 			_, err := other.Mesh.Call(ctx, name, nil)
 			check.NoError(t, err)
+		})
+	}
+}
+
+func TestACallerOnASlowLinkKeepsItsSlots(t *testing.T) {
+	const share = 12 // Each of these calls needs more than 30 s for a chunk.
+	run := func(ctx context.Context, task *Task) (err error) {
+		if string(task.Body) == "idle" {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		for i := 0; i < 6 && err == nil; i++ {
+			_, err = task.Stdout.Write(make([]byte, 32<<10))
+		}
+		return err
+	}
+	for _, name := range []string{"test", "test.unit"} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+			ctx, cancel := context.WithCancel(t.Context())
+			host := meshtest.AddHost(lan, "worker")
+			w := check.Must(Serve(host.Mesh, WorkerConfig{Service: name, Slots: share * callerShares, Run: run}))
+			defer w.Close(t.Context())
+			defer cancel()
+			lan.SetLink(host.Host, caller.Host, zyretest.Link{Rate: 8000, Delay: time.Second})
+			var calls sync.WaitGroup
+			for range share {
+				calls.Go(func() {
+					_, err := caller.Mesh.Call(ctx, name, nil)
+					check.NoError(t, err)
+				})
+			}
+			time.Sleep(10 * time.Second)
+			for i := range callerShares { // The last one finds no slot, and keeps asking.
+				other := meshtest.AddHost(lan, fmt.Sprint("other", i))
+				for range share {
+					go other.Mesh.Call(ctx, name, []byte("idle"))
+				}
+			}
+			calls.Wait()
 		})
 	}
 }

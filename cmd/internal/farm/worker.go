@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A Task is a plain call, a job or a hook that a Worker runs.
@@ -70,7 +69,6 @@ type Worker struct {
 	beginClosing context.CancelFunc
 	admissions   admissions
 	signals      *signalLog
-	rejected     chan zyre.ID // offers the callers that answerEndpoint rejects to sendUnlessStuck
 
 	mu           sync.Mutex
 	runs         map[runKey]*hostedRun // guarded by mu
@@ -83,7 +81,6 @@ type Worker struct {
 func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	w := &Worker{cfg: cfg, guard: hooks.Guard(m.Node()), slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
 	w.signals = cmp.Or(cfg.signals, &signalLog{})
-	w.rejected = make(chan zyre.ID)
 	w.unpacking = make(chan struct{}, 1)
 	w.closing, w.beginClosing = context.WithCancel(context.Background())
 	var err error

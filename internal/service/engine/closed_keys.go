@@ -24,7 +24,7 @@ func (e *Engine) HasKeys(service string) bool {
 	return false
 }
 
-// knownRun returns the run that has a caller's key, or nil. o is nil if the name is no longer offered.
+// knownRun returns the run that is stored under a caller's key, or nil. o is nil if the name is no longer offered.
 func (e *Engine) knownRun(o *Offer, name, key string, caller *peer) *Run {
 	if key == "" {
 		return nil

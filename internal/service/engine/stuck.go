@@ -26,6 +26,9 @@ func (e *Engine) recordContention(now mono.Time, o *Offer, caller zre.ID) {
 	}
 }
 
+// FoundNoSlot reports that the handler of a run has refused it for lack of a slot of its own. Call it before Finish.
+func (e *Engine) FoundNoSlot(now mono.Time, r *Run) { e.recordContention(now, r.Offer, r.Caller) }
+
 // endContention stops checking for stuck calls once no call is running.
 func (e *Engine) endContention(o *Offer) {
 	if o.running == 0 {

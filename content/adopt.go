@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,8 +22,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
-// An adoption has two steps. The first sender that asks for its copies in a requested directory gets that
-// directory. It then names the entries of its source, and the identical ones become its copies.
+// A sender that mirrors a requested directory names the entries of its source. The first that names most of the
+// directory's files gets it, and the identical ones become its copies.
 
 // adopter identifies the sender of a mirror.
 func (b *inbox) adopter() string {
@@ -49,61 +50,58 @@ func (b *inbox) ownsTree(top string) bool {
 
 var errCannotAdopt = errors.New("the receiver is waiting to adopt this directory, which the publisher does not support: upgrade zyre on the publisher")
 
-// awaitsOriginals reports whether the sender is adopting the tree, or would begin to.
-func (t mirroredTree) awaitsOriginals() bool {
-	_, isDue := t.dueHandOver()
-	_, isAdopting := t.adoptionOf(t.top)
-	return isDue || isAdopting
-}
-
 func (t mirroredTree) Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error) {
-	if !canMatch && t.awaitsOriginals() {
-		return "", errCannotAdopt
-	}
-	ctx = t.asOwner(ctx)
 	c := t.rights.c
-	if err := t.handOver(ctx); err != nil {
-		c.log.Warn("cannot hand over a directory", "directory", t.top, "error", err)
-		return "", err
+	c.adoptions.takeClaim(claimKey{t.top, t.adopter()}) // The sender starts over.
+	if a, isDue := t.dueHandOver(t.top); isDue {
+		if err := c.checkAdoptable(t.top); err != nil {
+			c.log.Warn("nothing was adopted", "error", err)
+			a.IsFinished = true // A sender is about to create it.
+			return "", c.adoptions.save(a)
+		}
 	}
 	if t.ownsTree(t.top) {
-		_ = t.mirror.Unshare(ctx, t.top) // The next run tries again.
+		_ = t.mirror.Unshare(t.asOwner(ctx), t.top) // The next run tries again.
 	}
-	if _, isAdopting := t.adoptionOf(t.top); isAdopting {
-		return mirror.Adopts, nil
-	}
-	mayPublish := c.guard.Policy().AllowsBelow(t.rights.key, access.Publish, nameOf(t.prefix).Name) && t.rights.checkHidden(t.top) == nil
+	_, isDue := t.dueHandOver(t.top)
+	_, isAdopting := t.adoptionOf(t.top)
 	hasEntries := t.senders.IsDir(t.top) && !disk.IsEmptyDir(filepath.Join(c.opt.Inbox, t.top))
-	if mayPublish && hasEntries && t.ask == nil {
+	switch {
+	case (isDue || isAdopting) && !canMatch:
+		return "", errCannotAdopt
+	case isDue || isAdopting:
+		t.rights.makeTrees().offered.Store(t.top, true)
+		return mirror.Adopts, nil
+	case t.mayPublish() && hasEntries && t.ask == nil:
 		return mirror.Compares, nil
 	}
 	return "", nil
+}
+
+// mayPublish reports whether the sender may publish anything in the tree.
+func (t mirroredTree) mayPublish() bool {
+	return t.rights.c.guard.Policy().AllowsBelow(t.rights.key, access.Publish, nameOf(t.prefix).Name) && t.rights.checkHidden(t.top) == nil
 }
 
 // handOver gives the tree to the sender, if it is waiting for one. The sender is recorded and reported first, so
 // that a crash cannot leave it with rights that nobody knows of.
 func (t mirroredTree) handOver(ctx context.Context) error {
 	c, store := t.rights.c, hooks.Of(t.Store)
-	if _, isDue := t.dueHandOver(); !isDue { // Other trees need not wait for the lock.
-		return nil
-	}
 	c.adoptions.handingOver.Lock()
 	defer c.adoptions.handingOver.Unlock()
-	a, isDue := t.dueHandOver()
+	a, isDue := t.dueHandOver(t.top)
 	if !isDue {
 		return nil
 	}
 	if err := c.checkAdoptable(t.top); err != nil {
-		c.log.Warn("nothing was adopted", "error", err)
-		a.IsFinished = true // A sender is about to create it.
-		return c.adoptions.save(a)
+		return err
 	}
 	err := c.adoptions.save(a)
 	if err != nil {
 		return err
 	}
-	if report := c.adoptions.report; report != nil { // Any node can have that name, unless it is a member's.
-		report(t.top, cmp.Or(c.memberName(t.rights.key), t.rights.peer.Name+" ("+t.origin()+")"))
+	if report := c.adoptions.report; report != nil {
+		report(t.top, t.senderName())
 	}
 	for dir := range store.OwnedDirs(ctx, t.prefix) { // The user may have replaced them since they were recorded.
 		err = cmp.Or(err, store.HandOverDir(ctx, dir, true))
@@ -116,20 +114,24 @@ func (t mirroredTree) handOver(ctx context.Context) error {
 	return c.adoptions.save(a)
 }
 
-// dueHandOver returns the record with which the sender would get the tree, and reports whether it may.
-func (t mirroredTree) dueHandOver() (adoption, bool) {
-	a, isWaiting := t.rights.c.adoptions.get(t.top)
-	wasInterrupted := a.Sender == t.adopter() && a.Newest == 0 && !a.IsFinished
-	next := adoption{Name: t.top, Sender: t.adopter(), IsRequested: isWaiting || a.IsRequested}
-	return next, (isWaiting || wasInterrupted) && t.mayAdopt(t.top)
+// dueHandOver returns the record with which the sender would get a tree, and reports whether it may.
+func (b *inbox) dueHandOver(top string) (adoption, bool) {
+	a, isWaiting := b.rights.c.adoptions.get(top)
+	wasInterrupted := a.Newest == 0 && !a.IsFinished && a.Sender != "" && a.Sender == b.adopter()
+	if !isWaiting && !wasInterrupted {
+		return adoption{}, false
+	}
+	return adoption{Name: top, Sender: b.adopter(), IsRequested: isWaiting || a.IsRequested}, b.mayAdopt(top)
 }
 
-// origin returns the sender's key or, without security, its address.
-func (b *inbox) origin() string {
+// senderName returns the name of a member. Any other node can have any name, so it adds its key or, without security,
+// its address.
+func (b *inbox) senderName() string {
+	origin := b.rights.peer.Endpoint
 	if b.senders.secure {
-		return b.sender
+		origin = b.sender
 	}
-	return b.rights.peer.Endpoint
+	return cmp.Or(b.rights.c.memberName(b.rights.key), b.rights.peer.Name+" ("+origin+")")
 }
 
 func lastChangeOf(info fs.FileInfo) int64 {
@@ -152,41 +154,66 @@ func (t mirroredTree) newestChange(ctx context.Context) int64 {
 	return newest
 }
 
-func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, err error) {
+func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error) {
 	ctx = t.asOwner(ctx)
+	if _, isDue := t.dueHandOver(t.top); !isDue {
+		return t.match(ctx, originals, isLast)
+	}
+	earlier, isProven, err := t.weigh(ctx, originals, isLast)
+	if err != nil || !isProven {
+		return slices.Repeat([]mirror.Match{mirror.Undecided}, len(originals)), nil, err
+	}
+	matches, adopted, err = t.match(ctx, slices.Concat(earlier, originals), isLast)
+	if asksAgain := t.rights.makeTrees().hasIdentity.Load(); !asksAgain && len(earlier) > 0 {
+		t.listAgain() // Otherwise, release 0.9.0 would send the undecided files.
+	}
+	return matches[len(earlier):], adopted, err
+}
+
+func isValidOriginal(top string, o *mirror.Original) bool {
+	return (o.Name == "." || engine.CheckName(o.Name) == nil) && engine.CheckName(path.Join(top, o.Name)) == nil
+}
+
+// match is Match for a tree that is not waiting for this sender.
+func (t mirroredTree) match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error) {
 	a, isAdopting := t.adoptionOf(t.top)
 	if isAdopting { // The store reads all files anyway, and sets modes only on those that it knows.
 		err = t.Settle(ctx)
 	}
-	var adopted []string
+	var paths []string
 	isNamed, hasFound := map[string]bool{}, false
 	for _, o := range originals {
 		e := filemq.Entry{Path: path.Join(t.top, o.Name), SHA256: fileguard.Receipt{SHA256: o.SHA256}.Digest(), Modes: o.Modes}
 		e.ModTime = time.Unix(0, o.ModTime)
 		match := mirror.NoMatch
-		switch isValid := (o.Name == "." || engine.CheckName(o.Name) == nil) && engine.CheckName(e.Path) == nil; {
-		case !isValid || isNamed[e.Path] || hasFound || cmp.Or(err, ctx.Err()) != nil:
+		switch {
+		case !isValidOriginal(t.top, &o) || isNamed[e.Path] || hasFound || cmp.Or(err, ctx.Err()) != nil:
 		case isAdopting:
-			match, err = t.adoptOriginal(ctx, &a, e)
+			if match, err = t.adoptOriginal(ctx, &a, e); match == mirror.Adopted {
+				adopted = append(adopted, o.Name)
+				paths = append(paths, e.Path)
+			}
+		case o.WasUndecided:
+			if t.isOwnCopy(e.Path) && t.has(ctx, e.Path, &e) {
+				match = mirror.Adopted
+			}
 		case t.isUnownedMatch(ctx, &e):
 			match = mirror.Identical
 			hasFound = true
 		}
 		isNamed[e.Path] = true
-		if matches = append(matches, match); match == mirror.Adopted {
-			adopted = append(adopted, e.Path)
-		}
+		matches = append(matches, match)
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil || !isAdopting {
-		return matches, err
+		return matches, adopted, err
 	}
 	store := hooks.Of(t.Store)
-	err = cmp.Or(store.AwaitFlushed(adopted...), t.senders.Flush(), store.FlushOwners(), t.Moved())
+	err = cmp.Or(store.AwaitFlushed(paths...), t.senders.Flush(), store.FlushOwners(), t.Moved())
 	if isLast && err == nil {
 		a.IsFinished = true
 		err = t.rights.c.adoptions.save(a)
 	}
-	return matches, err
+	return matches, adopted, err
 }
 
 // isUnownedMatch reports whether a file has the content of e, but is not the sender's copy. It causes only a

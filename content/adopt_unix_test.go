@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -56,6 +57,16 @@ func (l *adoptionLab) begin(sender *zyre.Node, want mirror.Invitation) hooks.Mir
 	return tree
 }
 
+const refused = "refused"
+
+// handOver gives the tree to a sender, and adopts none of its files.
+func (l *adoptionLab) handOver(sender *zyre.Node) hooks.MirroredTree {
+	l.t.Helper()
+	tree := l.begin(sender, mirror.Adopts)
+	l.match(tree, "a=other b=other d/c=other", false, "---")
+	return tree
+}
+
 // match names entries such as "name=content" and "name->target".
 func (l *adoptionLab) match(tree hooks.MirroredTree, entries string, isLast bool, want string) {
 	l.t.Helper()
@@ -68,13 +79,18 @@ func (l *adoptionLab) match(tree hooks.MirroredTree, entries string, isLast bool
 		}
 		originals = append(originals, mirror.Original{Name: name, SHA256: hex.EncodeToString(digest[:]), Modes: "777/777/644"})
 	}
-	check.Equal(l.t, "the matches of "+entries, string(check.Must(tree.Match(l.t.Context(), originals, isLast))), want)
+	matches, _, err := tree.Match(l.t.Context(), originals, isLast)
+	if errors.Is(err, mirror.ErrUnrelated) {
+		matches, err = []byte(refused), nil
+	}
+	l.must(err)
+	check.Equal(l.t, "the matches of "+entries, string(matches), want)
 }
 
 func TestAnInterruptedAdoptionContinuesForTheSameSender(t *testing.T) {
 	l := newAdoptionLab(t)
 	l.restart("tree")
-	l.match(l.begin(l.ann, mirror.Adopts), "a=a", false, "+")
+	l.match(l.handOver(l.ann), "a=a", false, "+")
 	l.restart("tree")
 	l.match(l.begin(l.bob, mirror.Compares), "d/c=other missing=x a=a b=b", true, "--=-")
 	l.restart()
@@ -93,7 +109,7 @@ func TestASenderThatCannotMatchIsRefusedWhileAnAdoptionIsDue(t *testing.T) {
 	}
 	check.Equal(t, "refused before the adoption", isRefused(), true)
 	check.Equal(t, "the reports", len(l.reports), 0)
-	tree := l.begin(l.ann, mirror.Adopts)
+	tree := l.handOver(l.ann)
 	check.Equal(t, "refused during the adoption", isRefused(), true)
 	l.match(tree, "a=a", true, "+")
 	check.Equal(t, "refused after the adoption", isRefused(), false)
@@ -106,7 +122,7 @@ func TestAnAdoptionObeysTheRulesForNamesAndLinks(t *testing.T) {
 	hosttest.Symlink(t, "d", l.path("tree/in"))
 	hosttest.Chmod(t, l.path("tree"), 0o700)
 	l.restart("tree")
-	tree := l.begin(l.ann, mirror.Adopts)
+	tree := l.handOver(l.ann)
 	l.match(tree, "../beside/x=beside/x out/x=beside/x in/c=d/c .senders=tree/.senders out->../beside a=other d=d", false, "-------")
 	l.match(tree, "in->d d/c=d/c", false, "++")
 	check.Equal(t, "the directory with the user's files", hosttest.Mode(l.path("tree")), "drwx------")
@@ -115,7 +131,7 @@ func TestAnAdoptionObeysTheRulesForNamesAndLinks(t *testing.T) {
 func TestAReplacedDirectoryIsNotAdopted(t *testing.T) {
 	l := newAdoptionLab(t)
 	l.restart("tree")
-	l.begin(l.ann, mirror.Adopts)
+	l.handOver(l.ann)
 	l.must(os.Rename(l.path("tree"), l.path("old")))
 	hosttest.WriteFiles(t, l.path("tree"), "a")
 	l.match(l.begin(l.ann, mirror.Compares), "a=a", true, "=")
@@ -134,7 +150,7 @@ func TestADirectoryThatHasGoneIsNoLongerOffered(t *testing.T) {
 func TestAnUnfinishedAdoptionTakesNothingThatCameLater(t *testing.T) {
 	l := newAdoptionLab(t)
 	l.restart("tree")
-	tree := l.begin(l.ann, mirror.Adopts)
+	tree := l.handOver(l.ann)
 	changed := func(name string) int64 { return disk.VersionOf(check.Must(os.Stat(l.path(name)))).ChangeTime }
 	check.Eventually(t, "the file is newer", func() bool {
 		hosttest.WriteFiles(t, l.path("tree"), "later", "new/x")
@@ -142,7 +158,8 @@ func TestAnUnfinishedAdoptionTakesNothingThatCameLater(t *testing.T) {
 		return changed("tree/later") > changed("tree/d/c")
 	})
 	l.match(tree, "later=later new/x=new/x a=a", false, "--+")
-	check.Must(tree.Match(t.Context(), []mirror.Original{{Name: "new", Modes: "755/"}}, false))
+	_, _, err := tree.Match(t.Context(), []mirror.Original{{Name: "new", Modes: "755/"}}, false)
+	l.must(err)
 	l.must(os.Remove(l.path("tree/new/x")))
 	l.begin(l.ann, mirror.Adopts)
 	tree.Apply(t.Context(), mirror.Change{Delete: []string{"new/"}})
@@ -155,11 +172,8 @@ func TestAnAdoptionLeavesTheOtherNamesOfAFileAlone(t *testing.T) {
 	hosttest.Chmod(t, l.path("tree/a"), 0o600)
 	l.must(os.Link(l.path("tree/a"), snapshot))
 	l.restart("tree")
-	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
-	peer, _ := l.node.Peer(l.ann.ID())
-	inbox := content.InboxOf(l.Content, peer).(interface {
-		SetModes(context.Context, filemq.Entry) error
-	})
+	l.match(l.handOver(l.ann), "a=a", true, "+")
+	inbox := l.viewOf(l.ann)
 	chmod := filemq.Entry{Path: "tree/a", Size: 1, SHA256: sha256.Sum256([]byte("a")), Modes: "700"}
 	l.must(inbox.SetModes(t.Context(), chmod))
 	check.Equal(t, "the other name", hosttest.Mode(snapshot), "-rw-------")
@@ -171,7 +185,7 @@ func TestAnAdoptionLeavesTheOtherNamesOfAFileAlone(t *testing.T) {
 func TestALostRecordGivesNobodyTheTree(t *testing.T) {
 	l := newAdoptionLab(t)
 	l.restart("tree")
-	l.begin(l.ann, mirror.Adopts)
+	l.handOver(l.ann)
 	l.close()
 	l.must(os.Truncate(l.path(".filemq/adoptions"), 0))
 	for range 2 {
@@ -185,13 +199,111 @@ func TestALostRecordGivesNobodyTheTree(t *testing.T) {
 
 func TestAnInterruptedHandOverContinuesForTheSameSender(t *testing.T) {
 	l := newAdoptionLab(t)
-	l.restart("tree")
-	canceled, cancel := context.WithCancel(t.Context())
-	cancel()
-	_, err := check.Must(hooks.Of(l.Content).Inbox.Mirror(l.ann.ID(), curve.Key{}, hooks.File{Name: "tree"})).Begin(canceled, true)
+	l.close()
+	l.station = l.mesh.attach(l.node, archiving(l.inbox))
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	l.must(hooks.Of(l.Content).Inbox.Adopt([]string{"tree"}, func(string, string) { cancel() }))
+	_, _, err := l.begin(l.ann, mirror.Adopts).Match(ctx, []mirror.Original{{Name: "a", SHA256: "00"}, {Name: "b", SHA256: "00"}}, false)
 	check.Equal(t, "the error", err, context.Canceled)
-	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
 	l.restart("tree")
 	l.begin(l.bob, mirror.Compares)
+	l.match(l.begin(l.ann, mirror.Adopts), "a=a b=b", true, "++")
+}
+
+func TestATreeGoesOnlyToASenderWithMostOfItsPaths(t *testing.T) {
+	l := newAdoptionLab(t)
+	hosttest.WriteFiles(t, l.path("tree"), "e", ".git/1", ".git/2", ".git/3")
+	l.restart("tree")
+	for _, entries := range []string{"x=x y=y z=z", "a=a b=b", "a=a a=a ./b=b ../tree/e=e d=d", "a=a .git/1=.git/1 .git/2=.git/2 .git/3=.git/3"} {
+		l.match(l.begin(l.bob, mirror.Adopts), entries, true, refused)
+	}
+	l.match(l.begin(l.bob, mirror.Adopts), "a=a b=b", false, "??")
+	l.match(l.begin(l.bob, mirror.Adopts), "e=e", true, refused)
+	check.Equal(t, "the reports", len(l.reports), 0)
+
+	tree := l.begin(l.ann, mirror.Adopts)
+	l.match(tree, "a=a missing=x", false, "??")
+	l.match(tree, "b=other e=e", true, "-+")
+	l.match(l.begin(l.ann, mirror.Compares), "a=a e=e d/c=d/c", true, "--=")
+	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
+}
+
+func TestATreeWithoutVisibleFiles(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.must(os.RemoveAll(l.path("tree")))
+	hosttest.WriteFiles(t, l.path("tree"), "d/.env")
+	l.restart("tree")
+	l.match(l.begin(l.ann, mirror.Adopts), "x=x", true, refused)
+	l.must(os.Remove(l.path("tree/d/.env")))
+	l.match(l.begin(l.ann, mirror.Adopts), "x=x", true, "-")
+	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
+}
+
+// A senderView is the inbox as the FILEMQ client of one sender sees it.
+type senderView interface {
+	filemq.Store
+	SetModes(context.Context, filemq.Entry) error
+}
+
+func (l *adoptionLab) viewOf(sender *zyre.Node) senderView {
+	peer, _ := l.node.Peer(sender.ID())
+	return content.InboxOf(l.Content, peer).(senderView)
+}
+
+func entryOf(name, text, modes string) filemq.Entry {
+	return filemq.Entry{Path: name, Size: int64(len(text)), SHA256: sha256.Sum256([]byte(text)), Modes: modes}
+}
+
+func (l *adoptionLab) deliver(sender *zyre.Node, name, text, modes string) error {
+	e := entryOf(name, text, modes)
+	p, err := l.viewOf(sender).Create(l.t.Context(), e)
+	if err != nil {
+		return err
+	}
+	check.Must(p.WriteAt([]byte(text), 0))
+	_, err = p.Commit(l.t.Context(), e)
+	return err
+}
+
+func TestASenderCannotMakeUpAMajority(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	for _, name := range []string{"1", "2", "3", "4"} {
+		l.must(l.deliver(l.bob, "tree/"+name, name, ""))
+	}
+	l.match(l.begin(l.bob, mirror.Adopts), "1=1 2=2 3=3 4=4", true, refused)
+	check.Equal(t, "its mirror is refused a file", l.deliver(l.bob, "tree/5", "5", "") != nil, true)
+	check.Equal(t, "and a directory", l.viewOf(l.bob).SetModes(t.Context(), filemq.Entry{Path: "tree/6", Modes: "755/755/"}) != nil, true)
+	l.match(l.begin(l.ann, mirror.Adopts), "a=a b=b", true, "++")
+}
+
+func TestAMirrorKeepsItsOwnTreeHoweverManyFilesTheUserHasAdded(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.must(os.RemoveAll(l.path("tree")))
+	l.begin(l.ann, "")
+	l.must(l.deliver(l.ann, "tree/a", "a", ""))
+	hosttest.WriteFiles(t, l.path("tree"), "b", "c")
+	l.restart("tree")
+	l.match(l.begin(l.bob, mirror.Adopts), "a=a", true, refused)
 	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
+}
+
+func TestASenderChangesNothingInItsOwnSource(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	tree := l.handOver(l.ann) // as release 0.9.0 may have done
+	l.match(tree, "a=a", true, "+")
+	before := hosttest.Mode(l.path("tree/a"))
+	check.Equal(t, "it is the source", tree.IsSource(disk.Identity(l.path("tree"))), true)
+	l.must(l.viewOf(l.ann).SetModes(t.Context(), entryOf("tree/a", "a", "700")))
+	for _, name := range []string{"tree/a", "tree/.deleted"} {
+		l.must(l.deliver(l.ann, name, "outdated", ""))
+	}
+	check.Equal(t, "the tree", hosttest.Tree(t, l.path("tree")), "a=a b=b d/c=d/c")
+	check.Equal(t, "the mode", hosttest.Mode(l.path("tree/a")), before)
+
+	check.Equal(t, "another directory is the source", tree.IsSource(disk.Identity(t.TempDir())), false)
+	l.must(l.deliver(l.ann, "tree/a", "new", ""))
+	check.Equal(t, "the copy", hosttest.Tree(t, l.path("tree")), "a=new b=b d/c=d/c")
 }

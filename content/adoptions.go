@@ -40,10 +40,12 @@ func (a adoption) IsTombstone() bool { return a.Sender == "" && !a.IsFinished }
 // adoptions contains the adoptions of an inbox. The zero value has none.
 type adoptions struct {
 	handingOver sync.Mutex // held by handOver
+	late        sync.Map   // the names of noteArrival
 
 	mu      sync.Mutex
 	log     *appendfile.Log[adoption] // guarded by mu, like all below; nil if the inbox has never had one
 	waiting []string                  // the requested directories that no sender has got yet
+	claims  map[claimKey]*claim
 	report  func(name, sender string)
 }
 
@@ -105,6 +107,7 @@ func (v inboxView) Adopt(names []string, report func(name, sender string)) error
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.report = report
+	s.claims = map[claimKey]*claim{}
 	var changes []adoption
 	for _, a := range s.log.All() {
 		a.IsFinished = a.IsFinished || isDamaged

@@ -24,6 +24,8 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		return got, 0, err
 	case want.Size < 1 || want.Size > pieces.MaxSize:
 		return got, 0, fmt.Errorf("content: %q: %w: unsupported size of %d bytes", name, filemq.ErrPieces, want.Size)
+	case b.rights.isInSource(name):
+		return want, want.Size, nil
 	}
 	kind := usualAttempt
 	for {
@@ -98,6 +100,9 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 
 // has is like confirm, but reports false after an error, and while another version is being written.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
+	if b.rights.isInSource(name) {
+		return true
+	}
 	if next, isWritten := hooks.Of(b.Store).OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
 	}

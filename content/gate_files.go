@@ -13,7 +13,7 @@ import (
 // A neededFile is missing from the inbox, although a subscription to the peer may have listed it as consumed.
 type neededFile struct {
 	peer zyre.ID
-	name string
+	name string // empty if the subscription must be renewed regardless
 }
 
 // requestAgain has the sender send a file that was delivered and removed, unless it counts as installed.
@@ -24,6 +24,12 @@ func (b *inbox) requestAgain(ctx context.Context, name string) {
 	}
 }
 
+// listAgain makes the inbox tell the sender again which files it has.
+func (b *inbox) listAgain() {
+	b.rights.c.needed.Store(neededFile{peer: b.rights.peer.ID}, true)
+	b.rights.c.recheckSoon()
+}
+
 // dropStaleSubscriptions disconnects from the servers that were told that the inbox has a needed file.
 // FILEMQ cannot request a file in any other way than by subscribing again.
 func (c *Content) dropStaleSubscriptions() {
@@ -31,7 +37,7 @@ func (c *Content) dropStaleSubscriptions() {
 		c.needed.Delete(key)
 		needed := key.(neededFile)
 		for id, s := range c.publishers {
-			if _, wasListed := s.rights.consumed.Load(needed.name); wasListed && id.peer == needed.peer {
+			if _, wasListed := s.rights.consumed.Load(needed.name); (wasListed || needed.name == "") && id.peer == needed.peer {
 				c.disconnect(context.Background(), id)
 			}
 		}

@@ -135,6 +135,9 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if err != nil {
 		return nil, err
 	}
+	if b.rights.isInSource(name) {
+		return presentFile{b, want}, nil
+	}
 	isMissing := b.senders.Missing(name)
 	if err := b.admit(ctx, name, want.SHA256, isMissing); err != nil {
 		return nil, err
@@ -157,7 +160,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 		return nil, err
 	}
 	want.Path = name
-	if err := b.rights.check(name); err != nil {
+	if err := cmp.Or(b.rights.check(name), b.checkHandedOver(name)); err != nil {
 		return nil, err
 	}
 	ctx = fileguard.WithRename(ctx, b.beforeRename)
@@ -272,6 +275,9 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
+		}
+		if isFree {
+			b.rights.c.adoptions.noteArrival(is.Path)
 		}
 		isLocal := !isFree && b.mayMoveAside(is.Path)
 		present, err := b.lastCheck(ctx, is.Path, next, isFree || isLocal)

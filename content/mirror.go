@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -117,12 +118,17 @@ func (v inboxView) Mirror(from zyre.ID, key curve.Key, top hooks.File) (hooks.Mi
 
 func (t mirroredTree) SetDisks(disks mirror.Disks) {
 	c := t.rights.c
-	for sender := range c.mirrorDisks.Range {
+	c.forgetAbsent(&c.mirrorDisks)
+	c.mirrorDisks.Store(mirrorSender{t.rights.peer.ID, t.rights.key}, disks)
+}
+
+// forgetAbsent removes the mirrorSenders that have left.
+func (c *Content) forgetAbsent(senders *sync.Map) {
+	for sender := range senders.Range {
 		if _, isConnected := c.node.Peer(sender.(mirrorSender).id); !isConnected {
-			c.mirrorDisks.Delete(sender)
+			senders.Delete(sender)
 		}
 	}
-	c.mirrorDisks.Store(mirrorSender{t.rights.peer.ID, t.rights.key}, disks)
 }
 
 func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {

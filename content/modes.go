@@ -181,6 +181,12 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if err != nil {
 		return err
 	}
+	if b.rights.isInSource(name) {
+		return nil
+	}
+	if err := b.checkHandedOver(name); err != nil {
+		return err
+	}
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)
 	if !b.PreservesModes() {

@@ -177,7 +177,11 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 	case f.Group != "" && !slices.Contains(v.c.node.Groups(), f.Group):
 		return fmt.Errorf("it is not in the group %q", f.Group)
 	}
-	return v.c.rightsOf(&p).refusal(name)
+	sender := v.c.rightsOf(&p)
+	if err := sender.refusal(name); !errors.Is(err, errForeignTree) || !sender.isInSource(name) {
+		return err
+	}
+	return nil
 }
 
 func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, error) {
@@ -186,10 +190,14 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 		return false, zyre.ErrUnknownPeer
 	}
 	in := v.c.inboxOf(v.c.rightsOf(&p))
+	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
+	if in.rights.isInSource(v.Path(f)) {
+		_, err := in.confirm(ctx, v.Path(f), want) // A command needs the receipt.
+		return err == nil, err
+	}
 	if in.isFree(v.Path(f)) {
 		return false, in.Moved()
 	}
-	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
 	if treeentry.IsLink(want) && !v.c.isArchive() {
 		return in.hasLocalLink(ctx, v.Path(f), want), nil
 	}

@@ -17,6 +17,10 @@ func ownerOf(info fs.FileInfo) (user, group int) {
 	return int(stat.Uid), int(stat.Gid)
 }
 
+func deviceOf(info fs.FileInfo) uint64 {
+	return uint64(info.Sys().(*syscall.Stat_t).Dev) //nolint:unconvert // its type depends on the system
+}
+
 // HasHardLinks reports whether a file is known to have more than one name.
 func HasHardLinks(info fs.FileInfo) bool {
 	st, ok := info.Sys().(*syscall.Stat_t)

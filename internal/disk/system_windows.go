@@ -15,5 +15,7 @@ func IsFull(err error) bool {
 // ownerOf returns the same IDs for all files, so that none is ever given away.
 func ownerOf(fs.FileInfo) (user, group int) { return 0, 0 }
 
+func deviceOf(fs.FileInfo) uint64 { return 0 }
+
 // HasHardLinks reports whether a file is known to have more than one name.
 func HasHardLinks(fs.FileInfo) bool { return false }

@@ -201,7 +201,7 @@ type Inbox interface {
 	Shows(to zre.ID, key curve.Key, f File) bool
 	// Mirror returns the copy of a directory that a peer publishes with --mirror, or why it may not do that.
 	Mirror(from zre.ID, key curve.Key, top File) (MirroredTree, error)
-	// Adopt offers top directories to the first sender that mirrors each. An adoption is repeated only after a call
+	// Adopt offers top directories to the first sender that mirrors most of the files of each. An adoption is repeated only after a call
 	// without its name. report is called for each directory that a sender gets. Call it at most once, before Mirror.
 	Adopt(names []string, report func(name, sender string)) error
 }
@@ -210,12 +210,15 @@ type Inbox interface {
 type MirroredTree interface {
 	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
 	SetDisks(mirror.Disks)
-	// Begin must precede Copies. It gives the directory to the sender if that is to adopt it, or fails
-	// if such a sender cannot call Match.
+	// IsSource reports whether the directory has the disk.Identity of the sender's source. If so, every file counts
+	// as delivered, and the sender changes nothing there, until a later call finds otherwise.
+	IsSource(identity string) bool
+	// Begin must precede Copies. It fails if the sender may adopt the directory, but cannot call Match.
 	Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error)
 	// Match compares entries of the source with the tree, and adopts them if the sender is doing that. Directories
-	// must follow their entries. isLast finishes the adoption.
-	Match(ctx context.Context, originals []mirror.Original, isLast bool) ([]mirror.Match, error)
+	// must follow their entries. isLast finishes the adoption, or refuses it with mirror.ErrUnrelated. adopted
+	// also has the names of earlier calls that were undecided.
+	Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error)
 	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut.
 	Copies(context.Context) iter.Seq2[mirror.Copy, error]
 	// Apply makes those changes that the sender is allowed to make.

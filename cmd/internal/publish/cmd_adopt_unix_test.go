@@ -3,12 +3,14 @@
 package publish
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -161,7 +163,7 @@ func TestAdoptNeedsAnExistingTopDirectory(t *testing.T) {
 func TestADirectoryThatReplacesAnAdoptedOneIsTheUsers(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	for _, before := range []string{"a=a", "a=a notes=mine"} {
+	for _, before := range []string{"a=a", "a=a b=b notes=mine"} {
 		t.Run(before, func(t *testing.T) {
 			l := newMirrorLab(t, "--archive")
 			hosttest.Chmod(t, l.src, 0o750)
@@ -209,4 +211,54 @@ func TestAnOldReceiptDoesNotOpenTheUsersDirectory(t *testing.T) {
 	l.restart("--adopt tree")
 	l.mirror("")
 	check.Equal(t, "the directory", hosttest.Mode(l.copy+"/d"), "drwx------")
+}
+
+func TestAReceiverLeavesTheSourceOnItsOwnHostAlone(t *testing.T) {
+	t.Parallel()
+	for _, c := range long.Pick([][2]string{{"", "--expect=lab,home"}}, [][2]string{
+		{"", "--expect=lab,home"}, {"--overwrite", ""}, {"", "--to=home"}, {"-- true", "--expect=home"},
+	}) {
+		t.Run(c[0]+" "+c[1], func(t *testing.T) {
+			l := newMirrorLab(t, "--archive")
+			l.put(l.src, ".git/HEAD=head .git/refs/ link->a")
+			hosttest.Chmod(t, l.src+"/a", 0o666)
+			args := clitest.OnLoopback(l.port, "receive", filepath.Dir(l.src), "--name=home", "--archive", "--adopt=tree")
+			home := clitest.Start(t, nil, append(args, strings.Fields(c[0])...)...)
+			home.Want("READY")
+			before := disk.VersionOf(check.Must(os.Stat(l.src + "/a")))
+			for _, text := range []string{"1", "22"} {
+				hosttest.WriteFile(t, l.src+"/b", text)
+				printed := l.mirror(c[1])
+				check.Equal(t, "the note in "+printed, strings.Count(printed, "is the source itself"), 1)
+				check.Equal(t, "the advice to adopt", strings.Contains(printed, unownedWarning), false)
+			}
+			check.Equal(t, "the source", disk.VersionOf(check.Must(os.Stat(l.src+"/a"))), before)
+			check.Equal(t, "an adoption", strings.Contains(home.Stderr.String(), "has adopted"), false)
+		})
+	}
+}
+
+func TestAnUnrelatedMirrorGetsNeitherTheTreeNorAFileIntoIt(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	l.put(l.copy, "a=a mine=mine")
+	l.restart("--adopt tree --overwrite")
+	for _, flags := range []string{"", "--expect=lab", "--to=lab", "--force"} {
+		l.publish("--mirror "+flags, 1, "nothing was adopted")
+		l.want("a=a mine=mine")
+	}
+	check.NoError(t, os.Remove(l.copy+"/mine"))
+	l.publish("--mirror", 0, "ADOPTED   1 file")
+}
+
+func TestATreeThatNeedsSeveralRequestsIsNotSent(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	dir := strings.Repeat(strings.Repeat("x", 200)+"/", 3) // so that fewer files fill a request
+	for i := range 900 {
+		hosttest.WriteFile(t, fmt.Sprint(l.src, "/", dir, i), "")
+	}
+	check.NoError(t, os.CopyFS(l.copy, os.DirFS(l.src)))
+	l.restart("--adopt tree")
+	l.publish("--mirror --expect=lab", 0, "ADOPTED   903 files", "sent 0 times")
 }

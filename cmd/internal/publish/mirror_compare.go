@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -131,7 +132,10 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 }
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
-	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tags, m.disks())
+	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tags, disk.Identity(tree.Dir), m.disks())
+	if err == nil && m.noteOwnSource(c, top, invitation == mirror.IsSource, current) {
+		return nil
+	}
 	isListed := map[string]bool{}
 	if invitation == mirror.Compares {
 		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -15,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -60,21 +62,56 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 	return all
 }
 
-// offerForAdoption names all originals to a receiver.
+// offerForAdoption names all originals to a receiver, and then again those that it has left undecided.
 func (m *mirrorRun) offerForAdoption(c *comparison, top engine.File, originals []mirror.Original) error {
+	undecided, err := m.offer(c, top, originals)
+	if err == nil {
+		_, err = m.offer(c, top, undecided)
+	}
+	if failure, isFinal := errors.AsType[*service.Failure](err); isFinal && failure.Text == mirror.ErrUnrelated.Error() {
+		c.isRefused = true
+	}
+	return err
+}
+
+func (m *mirrorRun) offer(c *comparison, top engine.File, originals []mirror.Original) (undecided []mirror.Original, err error) {
 	for len(originals) > 0 {
 		matches, err := m.client.MatchCopies(m.ctx, c.peer, top, originals)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for i, match := range matches {
-			if match == mirror.Adopted {
-				c.adopted = append(c.adopted, engine.File{Group: top.Group, Name: top.Name + "/" + originals[i].Name, SHA256: originals[i].SHA256})
+			switch o := &originals[i]; {
+			case match == mirror.Adopted:
+				c.adopted = append(c.adopted, engine.File{Group: top.Group, Name: top.Name + "/" + o.Name, SHA256: o.SHA256})
+			case match == mirror.Undecided && o.SHA256 != "":
+				undecided = append(undecided, mirror.Original{Name: o.Name, SHA256: o.SHA256, WasUndecided: true})
 			}
 		}
 		originals = originals[len(matches):]
 	}
-	return nil
+	return undecided, nil
+}
+
+// noteOwnSource records whether a receiver's tree is the source itself, and returns that. It then gets none of its files.
+func (m *mirrorRun) noteOwnSource(c *comparison, top engine.File, isSource bool, current map[*reservedFile]int) bool {
+	m.mu.Lock()
+	r := m.receivers[c.peer]
+	if r.sources == nil {
+		r.sources = map[engine.File]bool{}
+	}
+	r.sources[top] = isSource
+	m.mu.Unlock()
+	if !isSource {
+		return false
+	}
+	c.warnings = append(c.warnings, "nothing is copied there, because its "+console.Escape(top.Name)+" is the source itself")
+	for _, f := range m.job.reserve.order {
+		if strings.HasPrefix(f.name, top.Name+"/") {
+			current[f]++
+		}
+	}
+	return true
 }
 
 // unlistedFiles are the files of a tree that a receiver may have, although it has not listed them as copies.
@@ -129,6 +166,11 @@ func (m *mirrorRun) isCurrent(id zyre.ID, key curve.Key, f hooks.File) bool {
 	r := m.receivers[engine.Identity{ID: id, Key: key}]
 	if r == nil {
 		return false
+	}
+	for top, isSource := range r.sources {
+		if isSource && top.Group == f.Group && strings.HasPrefix(f.Name, top.Name+"/") {
+			return true
+		}
 	}
 	name := engine.File{Group: f.Group, Name: f.Name}
 	digest := r.adopted[name]

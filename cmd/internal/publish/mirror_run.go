@@ -51,6 +51,7 @@ type mirrorReceiver struct {
 	isOpen    bool // it may get files
 	last      comparison
 	adopted   map[engine.File]string // see isCurrent; the digests, by group and name
+	sources   map[engine.File]bool   // see noteOwnSource
 }
 
 // watch extends the hooks of Tracker.Watch, so that each subscription waits for a comparison.

@@ -72,5 +72,5 @@ func (p *Job) mirrorRefusal() error {
 	if !p.Mirror || !p.mirror.hasResult(func(c *comparison) bool { return c.isRefused }) {
 		return nil
 	}
-	return errors.New("a receiver's copy of another directory was left as it is: see the warning, or replace it with --force")
+	return errors.New("a receiver's copy of another directory was left as it is: see the warning")
 }

@@ -58,6 +58,9 @@ type MirrorRequest struct {
 	// list makes it the source of the copy, unless it IsTrial. Release 0.9.0 ignores both.
 	Source  string `json:"source,omitempty"`
 	IsTrial bool   `json:"trial,omitempty"`
+	// Identity is the disk.Identity of the directory. If the receiver's tree has it too, the response is only
+	// mirror.IsSource. Release 0.9.0 ignores it.
+	Identity string `json:"identity,omitempty"`
 
 	// CanMatch lets the list begin with a part that contains only a mirror.Invitation.
 	CanMatch  bool   `json:"can_match,omitempty"`
@@ -92,6 +95,8 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 	switch {
 	case len(req.Source) > maxSource:
 		return nil, service.Fail(codeMalformed, "malformed tag of the source")
+	case req.Identity != "" && tree.IsSource(req.Identity):
+		return []byte(mirror.IsSource), nil
 	case req.Disks != nil:
 		if !req.IsTrial {
 			r.apply(func() { r.engine.NoteMirror(top, sender, req.Source) })
@@ -198,8 +203,8 @@ func (o One) ListForeignCopies(ctx context.Context, peer engine.Identity, top en
 
 // ListCopies asks a peer in MirrorGroup for the copies below top, which then count as those of source. disks covers
 // all trees of the publisher.
-func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, source string, disks mirror.Disks) (Copies, mirror.Invitation, error) {
-	return o.listCopies(ctx, peer, &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, Disks: Encode(disks), CanMatch: true})
+func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, source, identity string, disks mirror.Disks) (Copies, mirror.Invitation, error) {
+	return o.listCopies(ctx, peer, &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, Identity: identity, Disks: Encode(disks), CanMatch: true})
 }
 
 func (o One) listCopies(ctx context.Context, peer engine.Identity, req *MirrorRequest) (list Copies, invitation mirror.Invitation, err error) {
@@ -212,7 +217,7 @@ func (o One) listCopies(ctx context.Context, peer engine.Identity, req *MirrorRe
 		if size += max(len(part), copiesPerPart, copyCost*bytes.Count(part, []byte("\n"))); size > maxCopies {
 			return nil, "", service.Fail(codeConflict, "it lists too many copies: remove the leftovers, or publish under a new name")
 		}
-		if text := mirror.Invitation(part); text == mirror.Compares || text == mirror.Adopts {
+		if text := mirror.Invitation(part); text == mirror.Compares || text == mirror.Adopts || text == mirror.IsSource {
 			invitation = text
 		} else if text != "" {
 			list = append(list, string(text))

@@ -1,5 +1,11 @@
 package mirror
 
+import "errors"
+
+// ErrUnrelated means that a receiver does not let a sender adopt a tree. It reveals no names or numbers.
+var ErrUnrelated = errors.New("nothing was adopted, because the source lacks half of the files in its directory or more: " +
+	"choose another name with --as, or move those files away there")
+
 // An Invitation is a receiver's reason to hear of the entries that its list of copies lacks. The zero value means
 // that it has none.
 type Invitation string
@@ -8,6 +14,7 @@ type Invitation string
 const (
 	Compares Invitation = "compares" // it may have identical files that are not the sender's
 	Adopts   Invitation = "adopts"   // it makes such files the sender's copies
+	IsSource Invitation = "source"   // its tree is the source itself, so it needs nothing
 )
 
 // An Original is an entry of the source. Only a receiver that Adopts gets directories, times and modes.
@@ -16,6 +23,8 @@ type Original struct {
 	SHA256  string `json:"sha256,omitempty"` // in hex; empty for a directory
 	ModTime int64  `json:"time,omitempty"`   // Unix time, in nanoseconds
 	Modes   string `json:"modes,omitempty"`  // as in a filemq.Entry, without those of its parents
+	// WasUndecided asks only whether a file has been adopted since it was first named.
+	WasUndecided bool `json:"again,omitempty"`
 }
 
 // A Match is what a receiver has under the name of an Original.
@@ -26,4 +35,5 @@ const (
 	NoMatch   Match = '-' // nothing, other content, or something that the sender may not know
 	Identical Match = '=' // the same content, which is not the sender's copy; only the first is reported
 	Adopted   Match = '+' // the same content, which is now its copy, and has the time and the mode of the original
+	Undecided Match = '?' // the tree has not been handed over yet
 )

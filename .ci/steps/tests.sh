@@ -36,6 +36,7 @@ need_test_tools() {
 	need bsdtar libarchive-tools || true
 	need mount.exfat-fuse exfat-fuse || true
 	need mkfs.exfat exfatprogs || true
+	need /usr/lib/python3/dist-packages/fusepy.py python3-fusepy || true
 }
 
 # long: runs every test with all its seeds, on a disk, and with root and other programs. As a shortcut, it runs

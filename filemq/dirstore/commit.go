@@ -81,7 +81,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	c.dir = dir
 	if st, err := s.stampAfterRename(c); err == nil { // otherwise, the file was already removed
 		c.entry.ModTime = time.Unix(0, st.mtime)
-		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: isUnedited(st)}
+		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: isUnedited(st), isClaimed: !fileguard.IsASCII(name)}
 		s.index.put(c.record)
 	}
 	s.mu.Lock()
@@ -149,6 +149,9 @@ func (s *Store) Conflict(name string) error {
 
 // lookUp calls directory.nameConflict with the names that the store knows. The caller must hold names.
 func (s *Store) lookUp(name string) (old fs.FileInfo, conflict error) {
+	if err := s.checkClaims(name); err != nil {
+		return nil, err
+	}
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
 }
 

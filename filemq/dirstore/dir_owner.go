@@ -128,6 +128,6 @@ func (s *Store) isReplacedTop(dir string) bool {
 
 // ownsDir implements hooks.Store.OwnsDir.
 func (s *Store) ownsDir(ctx context.Context, dir string) (isOwn, isExclusive bool) {
-	r := s.recordOf(dir)
+	r := s.recordOf(s.claimedName(dir))
 	return r.owner() == disk.OwnerMode(ctx), r.Sender == disk.OwnerMode(ctx)
 }

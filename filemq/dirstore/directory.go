@@ -150,8 +150,8 @@ var errSpelling = fmt.Errorf("this file system treats the name as identical to t
 
 // nameConflict returns an error that matches fs.ErrExist if a name is unavailable: it is in use by
 // something other than a file, a path component is a file, or the file system treats another
-// existing name as equal. Examples of the latter are "Readme" and "README", the two encodings of é,
-// and Windows short names. known reports whether a name was listed with exactly this spelling.
+// existing name as equal. Examples of the latter are "Readme" and "README", and Windows short
+// names. known reports whether a name was listed with exactly this spelling.
 // Without a conflict, old describes the file that has the name, or is nil.
 func (f directory) nameConflict(name string, known func(string) bool) (old fs.FileInfo, err error) {
 	if old, ok := f.isPlainlyAvailable(name, known); ok {
@@ -204,15 +204,12 @@ func (f directory) isPlainlyAvailable(name string, known func(string) bool) (old
 	return old, f.isFile(old.Mode()) && known(name)
 }
 
-// listed reports whether a directory lists a name with exactly this spelling.
+// listed reports whether a directory lists a name with this spelling, in any normalization form.
 func (f directory) listed(name string) (yes bool, err error) {
-	dir, err := f.root.Open(filepath.FromSlash(path.Dir(name)))
-	if err != nil {
-		return false, err
-	}
-	defer dir.Close()                 // opened read-only
-	names, err := dir.Readdirnames(0) // unlike list, which also describes each entry
-	return slices.Contains(names, path.Base(name)), err
+	names, err := f.finder.Names(path.Dir(name))
+	base := path.Base(name)
+	isEquivalent := func(other string) bool { return fileguard.AreEquivalent(other, base) }
+	return slices.Contains(names, base) || slices.ContainsFunc(names, isEquivalent), err
 }
 
 // hidden reports whether a name begins with a dot, so that FILEMQ does not publish it.

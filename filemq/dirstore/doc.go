@@ -41,8 +41,9 @@
 // All access is confined as by os.Root, so no name or link can escape the directory. A Store rejects
 // names that the operating system would alter or interpret, names with a segment that begins with a
 // dot, names that end in .ln, and names that the file system treats as equal to a different
-// existing name. As an exception, if the existing name differs only in case, and its file was
-// deleted or has the same content, the Store renames that file or directory.
+// existing name. As an exception, if the existing name differs only in case or Unicode normalization,
+// and its file was deleted or has the same content, the Store renames that file or directory. A received
+// file keeps its sender's spelling, even if the file system lists it in another normalization form.
 //
 // # Stored data
 //

@@ -65,6 +65,7 @@ func (s *Store) awaitFlushed(names ...string) error {
 	}
 	var pending []*pendingCommit
 	for _, name := range names {
+		s.claimFile(name)
 		c := &pendingCommit{entry: &filemq.Entry{Path: name}, record: s.index.get(name)}
 		st, err := s.files.stamp(name)
 		isRecorded := c.record != nil && c.record.at.stamp == st

@@ -32,7 +32,7 @@ func (s *Store) setHooks() {
 	h.SnapshotOf = s.snapshotOf
 	h.Unchanged = s.unchanged
 	h.Reread = s.reread
-	h.IsMisspelled = func(name string) bool { return (&spellings{files: s.files}).differs(name) }
+	h.IsMisspelled = s.isMisspelled
 	h.IsFlushed = s.isFlushed
 	h.ReleaseDir = func(ctx context.Context, dir string) { _ = s.releaseDir(ctx, dir) } // The caller sees whether it is gone.
 	h.RemoveDirs = s.removeDirs
@@ -98,6 +98,11 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 	}
 	seen, err := s.files.stamp(name) // zero without a file
 	if err == nil && !next.IsZero() {
+		if !s.index.has(name) { // Another spelling may have arrived meanwhile, which the guard would take for the user's file.
+			if err := s.Conflict(name); errors.Is(err, errSpelling) {
+				return nil, errors.Unwrap(err)
+			}
+		}
 		// The new receipt covers only this version and the next, so a power cut must not bring back an
 		// older one. After an error, replacing the file is the best remedy.
 		_ = s.awaitFlushed(name)

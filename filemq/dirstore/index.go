@@ -24,12 +24,14 @@ var missing fileState
 
 // record is the state of one name: a file or a tombstone.
 type record struct {
-	entry    filemq.Entry
-	at       fileState
-	exact    bool // the digests are valid while at stays the same: see stamp.isFinal
-	growing  bool // entry describes the first Size bytes of a file that is still being written
-	rev      filemq.Revision
-	lastScan uint64 // number of the last scan that found it
+	entry   filemq.Entry
+	at      fileState
+	exact   bool // the digests are valid while at stays the same: see stamp.isFinal
+	growing bool // entry describes the first Size bytes of a file that is still being written
+	// isClaimed means that the name has the spelling of a sender: see form.
+	isClaimed bool
+	rev       filemq.Revision
+	lastScan  uint64 // number of the last scan that found it
 	// isUnflushed means that the name or the content has changed since Open, and was not flushed since.
 	isUnflushed bool
 	// These are the fields of hooks.Indexed. They do not change after the first scan.
@@ -52,6 +54,7 @@ type index struct {
 
 	mu      sync.Mutex
 	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only their fields from lastScan on change
+	forms   map[string]form    // by the name in normalization form C
 	log     []logged           // one element for each change; later ones may supersede it
 	rev     filemq.Revision    // revision of the last change
 	oldest  filemq.Revision    // changes up to this revision were forgotten
@@ -69,7 +72,7 @@ type logged struct {
 }
 
 func newIndex(deletions int) *index {
-	return &index{deletions: deletions, records: map[string]*record{}, rev: 1, oldest: 1, changed: make(chan struct{})}
+	return &index{deletions: deletions, records: map[string]*record{}, forms: map[string]form{}, rev: 1, oldest: 1, changed: make(chan struct{})}
 }
 
 // get returns the record of a name, or nil. It belongs to the index.
@@ -215,6 +218,7 @@ func (x *index) drop(path string) {
 	if r := x.records[path]; r != nil && !r.entry.Deleted {
 		x.files--
 		x.size -= r.size()
+		x.dropForm(path)
 		delete(x.records, path)
 	}
 }
@@ -252,6 +256,7 @@ func (x *index) set(r *record) {
 		x.files++
 	}
 	x.size += r.size() - old.size()
+	x.noteForm(r)
 	x.records[path] = r
 	if old != nil && sameEntry(&old.entry, &r.entry) {
 		r.rev = old.rev

@@ -14,11 +14,12 @@ import (
 
 const maxFrame = 1 << 16 // size of a body: two paths and some more bytes
 
-// The flags in the first byte of a record.
+// The flags in the first byte of a record. A reader ignores those that it does not know.
 const (
 	isDeleted = 1 << iota
 	isSure
 	hasTime
+	isClaimed
 )
 
 // appendRecord appends a record in the form
@@ -36,6 +37,9 @@ func appendRecord(b []byte, r *record) []byte {
 	}
 	if !e.ModTime.IsZero() {
 		flags |= hasTime
+	}
+	if r.isClaimed {
+		flags |= isClaimed
 	}
 	b = append(b, flags)
 	b = appendString(b, e.Path)
@@ -65,7 +69,7 @@ var anyName = nameRules{windows: runtime.GOOS == "windows", all: true}
 func parseRecord(b []byte) (r *record, ok bool) {
 	in := input{b: b}
 	flags := in.byte()
-	r = &record{exact: flags&isSure != 0}
+	r = &record{exact: flags&isSure != 0, isClaimed: flags&isClaimed != 0}
 	e := &r.entry
 	e.Deleted = flags&isDeleted != 0
 	e.Path = in.string()

@@ -258,6 +258,7 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
+	s.claimFile(e.Path)
 	verified := s.verifyTouched(ctx, &e, modes)
 	s.names.Lock()
 	defer s.names.Unlock()

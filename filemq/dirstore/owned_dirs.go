@@ -115,6 +115,7 @@ func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 	if isEmpty {
 		r.Name += emptyMark
 	}
+	s.index.claim(dir)
 	err := s.ownedDirs.Put(r)
 	if err == nil && isEmpty {
 		s.emptyDirs++
@@ -132,6 +133,7 @@ func (s *Store) moveDirs(from, to string) {
 			// See ownedDirsName for the effect of an error.
 			_ = s.ownedDirs.Put(ownedDir{Name: r.Name})
 			r.Name = to + rest
+			s.index.claim(strings.TrimSuffix(r.Name, emptyMark))
 			_ = s.ownedDirs.Put(r)
 		}
 	}
@@ -158,6 +160,7 @@ func (s *Store) forgetDir(dir string) {
 	if _, isEmpty := s.ownedDirs.Get(dir + emptyMark); isEmpty {
 		s.emptyDirs--
 	}
+	s.index.unclaim(dir)
 	// After an error, the next pruneDirs tries again.
 	_ = s.ownedDirs.Put(ownedDir{Name: dir})
 	_ = s.ownedDirs.Put(ownedDir{Name: dir + emptyMark})
@@ -197,6 +200,9 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Access) error {
 	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
+	if err := s.checkClaims(dir); err != nil && !isMirror { // Its owner is recorded under the other spelling.
+		return err
+	}
 	if s.files.isDirectory(dir) {
 		// Nothing arrives in another's directory, so only the sender's parents follow their source.
 		for !isMirror && len(modes) > 0 && s.ownerOf(dir) != owner {
@@ -248,7 +254,7 @@ func (s *Store) releaseDir(ctx context.Context, dir string) error {
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	if s.ownerOf(dir) != disk.OwnerMode(ctx) {
+	if dir = s.claimedName(dir); s.ownerOf(dir) != disk.OwnerMode(ctx) {
 		return nil
 	}
 	return s.removeDir(dir)
@@ -286,6 +292,7 @@ func (s *Store) pruneDirs() {
 		if isUnwanted || !s.files.isDirectory(dir) {
 			_ = s.removeDir(dir) // The next call tries again.
 		} else {
+			s.index.claim(dir)
 			s.identify(dir)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/order"
@@ -67,20 +69,20 @@ func (at fileState) rank(count int) int64 {
 	return at.stamp.size
 }
 
-// awaitOldSpellings delays a file while the deletion of a name that differs only in case is
-// pending, because some receivers treat the two names as equal.
+// awaitOldSpellings delays a file while the deletion of a name that differs only in case or
+// normalization is pending, because some receivers treat the two names as equal.
 func (l *scanner) awaitOldSpellings() {
 	leaving := map[string]time.Time{}
 	for name, w := range l.pending {
 		if w.at == missing {
-			leaving[strings.ToLower(name)] = w.due
+			leaving[strings.ToLower(norm.NFC.String(name))] = w.due
 		}
 	}
 	if len(leaving) == 0 {
 		return
 	}
 	for name, w := range l.pending {
-		if due := leaving[strings.ToLower(name)]; w.at != missing && due.After(w.due) {
+		if due := leaving[strings.ToLower(norm.NFC.String(name))]; w.at != missing && due.After(w.due) {
 			w.due = due
 			l.pending[name] = w
 		}
@@ -315,6 +317,8 @@ func (l *scanner) replace(name string, r, next *record) {
 		if r == nil || r.entry.Deleted {
 			return
 		}
+	} else if l.s.claimedName(name) != name {
+		return // A sender has claimed the file while it was being read.
 	}
 	l.noteMount(next)
 	l.s.index.put(next)

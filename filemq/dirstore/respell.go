@@ -15,7 +15,7 @@ import (
 
 // followRename implements hooks.Store.FollowRename. before may be nil.
 //
-// Two names that differ in case may also be two distinct files at the sender, and then one must not
+// Two names that differ in case or normalization may also be two distinct files at the sender, and then one must not
 // replace the other. The change is therefore treated as a rename only if the old name has the same
 // content or was deleted. Otherwise, it remains a conflict.
 func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error) error {
@@ -27,7 +27,7 @@ func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error)
 	if _, err := s.lookUp(want.Path); !errors.Is(err, errSpelling) {
 		return nil
 	}
-	old := (&spellings{files: s.files}).actual(want.Path)
+	old := (&spellings{store: s}).actual(want.Path)
 	if old == want.Path || !s.wasRenamed(old, &want) {
 		return nil
 	}
@@ -57,8 +57,8 @@ func (s *Store) wasRenamed(old string, want *filemq.Entry) bool {
 	return r.entry.Deleted || hasSameContent
 }
 
-// respell gives a file or a directory a name that differs only in case, and updates the index. The
-// caller must hold names.
+// respell gives a file or a directory a name that differs only in case or normalization, and updates
+// the index. The caller must hold names.
 func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error) error {
 	rename := hooks.Rename{Cause: cause, Files: map[string]string{}}
 	if s.index.has(from) {
@@ -77,12 +77,9 @@ func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error)
 	}
 	clear(s.caseExact)
 	s.moveDirs(from, to)
+	s.index.claim(to)
 	for oldName, newName := range rename.Files {
-		r := s.index.get(oldName)
-		moved := &record{entry: r.entry, at: r.at, exact: r.exact}
-		moved.entry.Path = newName
-		s.index.put(&record{entry: filemq.Entry{Path: oldName, Deleted: true, ModTime: time.Now()}})
-		s.index.put(moved)
+		s.moveRecord(oldName, newName)
 	}
 	return s.files.sync(path.Dir(to))
 }

@@ -1,16 +1,19 @@
 package dirstore
 
 import (
-	"io/fs"
 	"path"
 	"strings"
 	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
-// spellings looks up the exact spelling of names on a case-insensitive file system. It caches each
-// directory listing until forget is called.
+// spellings looks up the exact spelling of names on a file system that ignores case or normalization. A claimed
+// spelling counts as listed: see form. It caches each directory listing until forget is called.
 type spellings struct {
-	files  directory
+	store  *Store
 	listed map[string]map[string]bool // the names in each directory; nil if it cannot be read
 }
 
@@ -20,12 +23,14 @@ func (s *spellings) forget() { s.listed = nil }
 // in returns the names in a directory, or nil if it cannot be read.
 func (s *spellings) in(dir string) map[string]bool {
 	names, known := s.listed[dir]
-	if known || s.files.root == nil {
+	if known || s.store.files.root == nil {
 		return names
 	}
-	names = map[string]bool{}
-	if err := s.files.list(dir, func(e fs.DirEntry) { names[e.Name()] = true }); err != nil {
-		names = nil
+	if listed, err := s.store.files.finder.Names(dir); err == nil {
+		names = make(map[string]bool, len(listed))
+		for _, base := range listed {
+			names[path.Base(s.store.claimedName(path.Join(dir, base)))] = true
+		}
 	}
 	if s.listed == nil {
 		s.listed = map[string]map[string]bool{}
@@ -47,11 +52,25 @@ func (s *spellings) exact(name string) bool {
 	return true
 }
 
-// differs reports whether a name resolves to an entry that is spelled in a different case. It reads
-// no directory on a case-sensitive file system.
-func (s *spellings) differs(name string) bool { return s.files.ignoresCase(name) && !s.exact(name) }
+// differs reports whether a name resolves to an entry that is spelled differently. It reads no directory
+// on a file system that compares names as bytes.
+func (s *spellings) differs(name string) bool {
+	files := s.store.files
+	return (files.ignoresCase(name) || files.finder.IgnoresForm(name)) && !s.exact(name)
+}
 
-// actual returns a name with the case that the directories list. Missing segments stay as they are.
+// isMisspelled implements hooks.Store.IsMisspelled.
+func (s *Store) isMisspelled(name string) bool {
+	names := &spellings{store: s}
+	if !names.differs(name) {
+		return false
+	}
+	listed := names.actual(name)
+	isUnclaimedForm := fileguard.AreEquivalent(listed, name) && names.exact(listed) && s.checkClaims(name) == nil
+	return !isUnclaimedForm
+}
+
+// actual returns a name with the spelling that the directories list. Missing segments stay as they are.
 func (s *spellings) actual(name string) string {
 	found := "."
 	for segment := range strings.SplitSeq(name, "/") {
@@ -60,14 +79,14 @@ func (s *spellings) actual(name string) string {
 	return found
 }
 
-// spelledIn returns the element of names that equals segment ignoring case, or segment if there is
-// none.
+// spelledIn returns the element of names that equals segment ignoring case and normalization, or segment
+// if there is none.
 func spelledIn(names map[string]bool, segment string) string {
 	if names[segment] {
 		return segment
 	}
 	for name := range names {
-		if strings.EqualFold(name, segment) {
+		if strings.EqualFold(norm.NFC.String(name), norm.NFC.String(segment)) {
 			return name
 		}
 	}

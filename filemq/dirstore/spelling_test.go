@@ -10,7 +10,7 @@ import (
 func TestSpellings(t *testing.T) {
 	cfg := quick(t.TempDir())
 	write(t, cfg.Dir, "Dir/Été", "text")
-	s := spellings{files: open(t, cfg).files}
+	s := spellings{store: open(t, cfg)}
 	if got := s.actual("dIR/éTÉ/new"); got != "Dir/Été/new" {
 		t.Errorf("actual: %q", got)
 	}

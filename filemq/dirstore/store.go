@@ -373,6 +373,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err != nil {
 		return wrap(name, err)
 	}
+	s.claimFile(name)
 	tombstone, err := s.remove(ctx, name, at, wasSeen)
 	if err != nil || tombstone == nil {
 		return err

@@ -26,7 +26,7 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 			prefix = dir + "/"
 		}
 		err := l.s.files.list(dir, func(e fs.DirEntry) {
-			name := prefix + e.Name()
+			name := l.s.claimedName(prefix + e.Name())
 			isHidden := !l.s.cfg.AllNames && hidden(e.Name())
 			switch {
 			case e.Name() == ownDir || ctx.Err() != nil || l.s.excludes(name, e.IsDir()):

@@ -16,7 +16,7 @@ type Store[Entry, Digest any] struct {
 	FollowRename func(want Entry, before func(Rename) error) error
 	// AwaitFlushed returns when the files or deletions with these names would survive a power cut, and
 	// flushes them if necessary. Call it before confirming a state that no Commit or Delete has just returned.
-	// The name of a directory ends with a slash.
+	// The name of a directory ends with a slash. The store then uses this Unicode normalization form for a file.
 	AwaitFlushed func(names ...string) error
 	// MarkDeleted records the deletion of a name that the store has never contained. It does
 	// nothing for other names.
@@ -47,7 +47,8 @@ type Store[Entry, Digest any] struct {
 	// getting other times. It does so at most once a minute for each digest, since a peer can ask for it.
 	Reread func(name string)
 
-	// IsMisspelled reports whether a name leads to an entry whose name differs in case.
+	// IsMisspelled reports whether a name leads to an entry whose name differs in case, or that a sender has
+	// delivered in another normalization form.
 	IsMisspelled func(name string) bool
 
 	// IsFlushed reports whether AwaitFlushed would have nothing to do for an unchanged file.

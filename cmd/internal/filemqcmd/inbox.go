@@ -44,6 +44,7 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	receipts.Damage().Report(log, transfer.LostReceipts)
+	receipts.RestoreSpellings(hooks.Of(store))
 	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, AwaitFlushed: hooks.Of(store).AwaitFlushed}, log}
 	if err := in.inherit(inherited, lastRun); err != nil {
 		return nil, errors.Join(err, in.Close())

@@ -79,6 +79,7 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
+	receipts.RestoreSpellings(hooks.Of(store))
 	limitGarbage(hooks.Of(store).Status().Files)
 	c.Store = store
 	c.receipts = receipts

@@ -92,7 +92,7 @@ func (c *trackedCopy) delayOpening(dir string, source disk.Access) disk.Access {
 func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 	// The copy's store reports the directories that cannot be read.
 	_ = fs.WalkDir(c.receipts.Root().FS(), top, func(name string, entry fs.DirEntry, err error) error {
-		switch {
+		switch name = c.receipts.SpellingOf(name); {
 		case err != nil || name == top:
 		case entry.IsDir():
 			if info, err := entry.Info(); err != nil || info.Mode()&viewBits == 0 {

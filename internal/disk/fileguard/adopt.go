@@ -64,7 +64,7 @@ func (m *Mirror) hasOthers(ctx context.Context, dir string) bool {
 	entries, err := fs.ReadDir(m.root.FS(), dir)
 	isForeign := func(e fs.DirEntry) bool {
 		if !e.IsDir() {
-			return !m.owns(dir + "/" + e.Name())
+			return !m.owns(m.SpellingOf(dir+"/"+e.Name()))
 		}
 		_, isExclusive := m.Hooks.OwnsDir(ctx, dir+"/"+e.Name())
 		return !isExclusive
@@ -72,7 +72,7 @@ func (m *Mirror) hasOthers(ctx context.Context, dir string) bool {
 	isModified := func(e fs.DirEntry) bool {
 		var c mirror.Copy
 		if !e.IsDir() {
-			m.inspect(ctx, m.Get(dir+"/"+e.Name()), &c)
+			m.inspect(ctx, m.Get(m.SpellingOf(dir+"/"+e.Name())), &c)
 		}
 		return c.State == mirror.Modified
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
@@ -53,7 +55,7 @@ func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 			if err != nil {
 				return err
 			}
-			return r.addObstacle(&o, name, entry.Type())
+			return r.addObstacle(&o, r.SpellingOf(name), entry.Type())
 		})
 		return o, err
 	}
@@ -85,7 +87,7 @@ func (r Rule) Clear(ctx context.Context, o Obstacles, release func(dir string), 
 	}
 	used := r.usedDirs(o)
 	for i := len(o.Dirs) - 1; i >= 0; i-- {
-		if dir := o.Dirs[i]; !used[dir] {
+		if dir := o.Dirs[i]; !used[norm.NFC.String(dir)] {
 			if release(dir); !r.Missing(dir) {
 				return ErrForeign
 			}
@@ -106,15 +108,15 @@ func (r Rule) Clear(ctx context.Context, o Obstacles, release func(dir string), 
 	return nil
 }
 
-// usedDirs returns the directories to which the sender has delivered files. They may be empty by now, for
-// example because a command has moved the files.
+// usedDirs returns the directories to which the sender has delivered files, in normalization form C. They
+// may be empty by now, for example because a command has moved the files.
 func (r Rule) usedDirs(o Obstacles) map[string]bool {
 	if len(o.Dirs) == 0 {
 		return nil
 	}
 	used := map[string]bool{}
 	for _, receipt := range r.All() {
-		dir := path.Dir(receipt.Name)
+		dir := norm.NFC.String(path.Dir(receipt.Name))
 		if used[dir] || !r.owns(receipt.Name) {
 			continue
 		}

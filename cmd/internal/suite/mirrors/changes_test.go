@@ -33,6 +33,9 @@ var (
 
 // segments returns few names, so that they are often used again, and by both sides.
 func (m *model) segments() []string {
+	if m.someNames != nil {
+		return m.someNames
+	}
 	if m.archive {
 		return []string{"a", "b", ".h", "é~"}
 	}

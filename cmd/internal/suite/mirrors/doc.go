@@ -26,6 +26,8 @@
 // file that --overwrite replaces with a file. What the user has edited or removed is compared only after its source has
 // changed, or either end has restarted. A private directory must lose its deleted files before it opens.
 //
+// With root and python3-fusepy, the models also run with copies on a disk that lists names in decomposed Unicode, as HFS+ does.
+//
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
 // The flags -seed and -seeds select the runs, -program tests another build, and -slow simulates a slow disk.
 package mirrors

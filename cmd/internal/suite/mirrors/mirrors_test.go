@@ -19,6 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/publish"
 	"github.com/zyremesh/go-zyre/cmd/internal/track"
@@ -202,6 +204,7 @@ func (w *world) readDir(dir string) tree {
 		if name == ".filemq" {
 			return fs.SkipDir
 		}
+		name = norm.NFC.String(name) // as in the source, whatever the disk lists
 		if d.Type() == fs.ModeSymlink {
 			target, err := os.Readlink(filepath.Join(dir, name))
 			seen[name] = linkTo(target)

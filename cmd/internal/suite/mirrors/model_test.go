@@ -66,8 +66,9 @@ type settings struct {
 	isTrack   bool
 	preserve  bool // modes and empty directories are copied
 	overwrite bool
-	archive   bool   // the source also has links and hidden names
-	exclude   string // a segment, or ""
+	archive   bool     // the source also has links and hidden names
+	exclude   string   // a segment, or ""
+	someNames []string // replaces the usual segments
 }
 
 // A model knows the source, and who owns what in the destination.

@@ -10,9 +10,13 @@ description: |-
   and files, and notice who leaves. This is their command line.
 homepage: https://github.com/zyremesh/go-zyre
 license: Apache-2.0
+suggests: [curl] # for ship-log
 
 contents:
   - { src: dist/build/package/zyre, dst: /usr/bin/zyre }
+  - { src: dist/build/package/scripts/forward-file, dst: /usr/bin/forward-file }
+  - { src: dist/build/package/scripts/forward-journal, dst: /usr/bin/forward-journal }
+  - { src: dist/build/package/scripts/ship-log, dst: /usr/bin/ship-log }
   - { src: dist/build/package/man/, dst: /usr/share/man/man1/, type: tree }
   - { src: dist/build/package/completions/zyre.bash, dst: /usr/share/bash-completion/completions/zyre }
   - { src: dist/build/package/completions/zyre.fish, dst: /usr/share/fish/vendor_completions.d/zyre.fish }

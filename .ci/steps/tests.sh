@@ -30,6 +30,8 @@ need_test_tools() {
 	need mosquitto_sub mosquitto-clients || true
 	need dbus-daemon dbus-daemon || true
 	need ip iproute2 || true
+	need curl curl || true
+	need logrotate logrotate || true
 	need lsof lsof || true
 	need strace strace || true
 	need unzip unzip || true

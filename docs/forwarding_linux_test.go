@@ -141,6 +141,8 @@ func TestForwardFile(t *testing.T) {
 		{"gone before any rotation", "echo one >a.log; forward a.log; echo two >a.1.log; echo three >a.log; fails a.log; forward a.log; ", "one two three"},
 		{"gone, and nothing new", "echo one >log; forward; : >log; fails; ", "one"},
 		{"gone during an outage", "echo one >log; forward; echo two >log; : >signal; fails; fails; ", "one two"},
+		{"found, and gone after an outage", "echo one >log; forward; mv log x1; echo two >log; : >signal; fails; rm x1; mv log x2; : >log; fails; ", "one two"},
+		{"state does not grow", "echo one >log; forward; echo two >>log; forward; [ $(cat sent-* | wc -l) = 1 ]; ", "one two"},
 		{"two logs in one directory", "echo one >log; echo two >b; forward; forward b; forward; : >b; forward; fails b; ", "one two"},
 		{"same first line and size", "echo one >log; echo a >>log; forward; mv log log.1; echo one >log; echo b >>log; ", "one a one b"},
 		{"copy in progress", "seq 2 >log; forward; head -c 3 log >log.1; forward; cp log log.1; : >log; ", "1 2"},

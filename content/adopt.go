@@ -106,8 +106,9 @@ func (t mirroredTree) handOver(ctx context.Context) error {
 	for dir := range store.OwnedDirs(ctx, t.prefix) { // The user may have replaced them since they were recorded.
 		err = cmp.Or(err, store.HandOverDir(ctx, dir, true))
 	}
-	a.Newest = t.newestChange(ctx)
-	err = cmp.Or(err, store.HandOverTree(ctx, t.top), store.MarkDir(ctx, t.top, t.mirror.MarkOf(t.top)), store.FlushOwners(), ctx.Err())
+	newest, isGroupWritable := t.survey(ctx)
+	a.Newest = newest
+	err = cmp.Or(err, store.HandOverTree(ctx, t.top, isGroupWritable), store.MarkDir(ctx, t.top, t.mirror.MarkOf(t.top)), store.FlushOwners(), ctx.Err())
 	if err != nil {
 		return err
 	}
@@ -139,19 +140,20 @@ func lastChangeOf(info fs.FileInfo) int64 {
 	return cmp.Or(v.ChangeTime, v.ModTime)
 }
 
-// newestChange returns adoption.Newest. It needs no clock.
-func (t mirroredTree) newestChange(ctx context.Context) int64 {
-	newest := int64(1)
+// survey returns adoption.Newest, for which it needs no clock, and reports whether a group shares any directory.
+func (t mirroredTree) survey(ctx context.Context) (newest int64, isGroupWritable bool) {
+	newest = 1
 	_ = fs.WalkDir(t.senders.Root().FS(), t.top, func(_ string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return nil // What is unreadable cannot be adopted either.
 		}
 		if info, err := e.Info(); err == nil {
 			newest = max(newest, lastChangeOf(info))
+			isGroupWritable = isGroupWritable || (info.IsDir() && disk.AccessOf(info).GroupOnlyBits()&disk.GroupWrite != 0)
 		}
 		return ctx.Err()
 	})
-	return newest
+	return newest, isGroupWritable
 }
 
 func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error) {
@@ -234,26 +236,36 @@ func (t mirroredTree) adoptOriginal(ctx context.Context, a *adoption, e filemq.E
 		if isAdopted, err := t.adoptDir(ctx, a, e.Path); !isAdopted {
 			return mirror.NoMatch, err
 		}
-		return mirror.NoMatch, store.SetModes(ctx, e)
+		return mirror.NoMatch, store.SetModes(fileguard.WithSecrets(ctx, nil), e) // Its files have their modes already.
 	}
 	if isAdopted, err := t.adoptFile(ctx, a, e.Path, e.SHA256); !isAdopted {
 		return mirror.NoMatch, err
-	}
-	if t.senders.SharesMetadata(e.Path) {
-		return mirror.Adopted, nil
 	}
 	known, isKnown := store.Indexed(e.Path)
 	if !isKnown { // It keeps changing, so its transfer must do the rest.
 		return mirror.NoMatch, nil
 	}
 	e.Size = known.Entry.Size
-	return mirror.Adopted, store.SetModes(ctx, e)
+	if info, err := t.senders.Lstat(e.Path); err == nil && disk.HasHardLinks(info) && t.predates(e.Path, a) {
+		t.rights.c.adoptions.linked.Store(contentVersionOf(info), true)
+	}
+	return mirror.Adopted, t.senders.SetModes(ctx, e, store.SetModes)
 }
 
 // predates reports whether an entry has not changed since an adoption began.
 func (b *inbox) predates(name string, a *adoption) bool {
 	info, err := b.senders.Lstat(name)
-	return err == nil && lastChangeOf(info) <= a.Newest
+	if err != nil {
+		return false
+	}
+	_, isLinked := b.rights.c.adoptions.linked.Load(contentVersionOf(info))
+	return isLinked || lastChangeOf(info) <= a.Newest
+}
+
+func contentVersionOf(info fs.FileInfo) disk.Version {
+	v := disk.VersionOf(info)
+	v.ChangeTime = 0
+	return v
 }
 
 // adoptDir adopts a directory if it predates the adoption, or is the sender's already.

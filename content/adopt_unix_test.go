@@ -10,6 +10,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
@@ -166,20 +167,57 @@ func TestAnUnfinishedAdoptionTakesNothingThatCameLater(t *testing.T) {
 	check.Equal(t, "the user's directory", hosttest.Mode(l.path("tree/new")), "drwx------")
 }
 
-func TestAnAdoptionLeavesTheOtherNamesOfAFileAlone(t *testing.T) {
+func (l *adoptionLab) stat(name string) os.FileInfo { return check.Must(os.Lstat(l.path(name))) }
+
+func TestANewModeSeparatesAFileFromItsHardLinks(t *testing.T) {
 	l := newAdoptionLab(t)
-	snapshot := l.path("snapshot")
-	hosttest.Chmod(t, l.path("tree/a"), 0o600)
-	l.must(os.Link(l.path("tree/a"), snapshot))
+	for name, mode := range map[string]os.FileMode{"a": 0o644, "b": 0o600} {
+		hosttest.Chmod(t, l.path("tree/"+name), mode)
+		l.must(os.Link(l.path("tree/"+name), l.path(name)))
+	}
+	l.must(os.Link(l.path("b"), l.path("tree/twin")))
+	written := l.stat("a").ModTime()
+	l.restart("tree")
+	l.match(l.begin(l.ann, mirror.Adopts), "a=a b=b twin=b", true, "+++")
+	check.Equal(t, "a file with the right mode is the same", os.SameFile(l.stat("a"), l.stat("tree/a")), true)
+
+	chmod := entryOf("tree/a", "a", "700")
+	chmod.ModTime = time.Unix(1e9, 0)
+	l.must(l.viewOf(l.ann).SetModes(t.Context(), chmod))
+	hosttest.WantModes(t, l.inbox, map[string]string{
+		"a": "-rw-r--r--", "tree/a": "-rwx------", "b": "-rw-------", "tree/b": "-rw-r--r--", "tree/twin": "-rw-r--r--",
+	})
+	check.Equal(t, "the tree", hosttest.Tree(t, l.path("tree")), "a=a b=b d/c=d/c twin=b")
+	check.Equal(t, "the time of the other name", l.stat("a").ModTime(), written)
+	check.Equal(t, "the time of the copy", l.stat("tree/a").ModTime(), chmod.ModTime)
+}
+
+func TestAFileWithTheRightContentIsNotRewritten(t *testing.T) {
+	l := newAdoptionLab(t)
 	l.restart("tree")
 	l.match(l.handOver(l.ann), "a=a", true, "+")
-	inbox := l.viewOf(l.ann)
-	chmod := filemq.Entry{Path: "tree/a", Size: 1, SHA256: sha256.Sum256([]byte("a")), Modes: "700"}
-	l.must(inbox.SetModes(t.Context(), chmod))
-	check.Equal(t, "the other name", hosttest.Mode(snapshot), "-rw-------")
-	l.must(os.Remove(snapshot))
-	l.must(inbox.SetModes(t.Context(), chmod))
-	check.Equal(t, "the only name", hosttest.Mode(l.path("tree/a")), "-rwx------")
+	hosttest.WriteFile(t, l.path("tree/a"), "both ends")
+	before := l.stat("tree/a")
+	l.must(l.deliver(l.ann, "tree/a", "both ends", "700"))
+	check.Equal(t, "it is the same file", os.SameFile(before, l.stat("tree/a")), true)
+	check.Equal(t, "its mode", hosttest.Mode(l.path("tree/a")), "-rwx------")
+	l.must(l.deliver(l.ann, "tree/a", "it is an unmodified copy", ""))
+}
+
+func TestALinkOutOfAnAdoptedTreeIsNotMovedAside(t *testing.T) {
+	l := newAdoptionLab(t)
+	hosttest.Symlink(t, "/usr/bin/python3", l.path("tree/python"))
+	hosttest.Symlink(t, "a", l.path("tree/inner"))
+	l.close()
+	opt := archiving(l.inbox)
+	opt.Overwrite = true
+	l.station = l.mesh.attach(l.node, opt)
+	l.must(hooks.Of(l.Content).Inbox.Adopt([]string{"tree"}, nil))
+	l.handOver(l.ann)
+	err := l.deliver(l.ann, "tree/python", "the interpreter", "755")
+	check.Equal(t, "the reason", err != nil && strings.Contains(err.Error(), "stays as it is"), true)
+	check.Equal(t, "the link", check.Must(os.Readlink(l.path("tree/python"))), "/usr/bin/python3")
+	l.must(l.deliver(l.ann, "tree/inner", "a file", "644"))
 }
 
 func TestALostRecordGivesNobodyTheTree(t *testing.T) {

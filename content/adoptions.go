@@ -41,6 +41,8 @@ func (a adoption) IsTombstone() bool { return a.Sender == "" && !a.IsFinished }
 type adoptions struct {
 	handingOver sync.Mutex // held by handOver
 	late        sync.Map   // the names of noteArrival
+	// linked contains the contentVersionOf adopted files with hard links. Separating one changes the ctime of the others.
+	linked sync.Map
 
 	mu      sync.Mutex
 	log     *appendfile.Log[adoption] // guarded by mu, like all below; nil if the inbox has never had one

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // asideDir contains the local files that were in the way of a mirror, in a subdirectory for each second.
@@ -56,7 +57,22 @@ func (b *inbox) mayMoveAside(name string) bool {
 	if !b.movesAside() || b.senders.Get(name).Sender != "" || !b.isMovable(name) {
 		return false
 	}
-	return !b.senders.Missing(name) && b.Conflict(name) == nil
+	return !b.senders.Missing(name) && b.Conflict(name) == nil && !b.isHostsLink(name)
+}
+
+var errHostsLink = errtext.New("a link that leads out of the adopted directory stays as it is: leave it out with --exclude, or remove it at the receiver",
+	fileguard.ErrForeign)
+
+// isHostsLink reports whether a name is that of the user's link from an adopted tree to the rest of this host, such as the
+// interpreter of a virtualenv. The sender may have the same link, and send a file only because it cannot send that.
+func (b *inbox) isHostsLink(name string) bool {
+	target, err := b.senders.Root().Readlink(filepath.FromSlash(name))
+	if err != nil || b.senders.Get(name).Sender != "" || !hooks.Of(b.Store).Limit(name).IsAdopted {
+		return false
+	}
+	top, _ := topOf(name) // An adopted tree has one.
+	_, isInside := treeentry.Resolve(top, name, filepath.ToSlash(target))
+	return !isInside
 }
 
 // savesEdit reports whether a modified copy with the content present is moved aside for next. Only a file is

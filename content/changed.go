@@ -158,6 +158,9 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 			return nil
 		}
 	}
+	if b.movesAside() && b.isHostsLink(name) {
+		return errHostsLink
+	}
 	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
 	if errors.Is(conflict, fs.ErrExist) {
 		o, err := b.obstacles(name, false)

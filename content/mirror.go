@@ -134,7 +134,7 @@ func (c *Content) forgetAbsent(senders *sync.Map) {
 func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {
 	return func(yield func(mirror.Copy, error) bool) {
 		store := hooks.Of(t.Store)
-		allowed := int64(store.AllowedMode())
+		limit := store.Limit(t.top)
 		arriving := t.incoming.versions()
 		var unflushed []string
 		inspect := func(name string) bool {
@@ -145,7 +145,11 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 		}
 		owner := t.asOwner(ctx)
 		for c := range t.mirror.Copies(owner, t.prefix, inspect) {
-			c.Allowed = allowed
+			c.Allowed = int64(limit.Allowed)
+			c.IsAdopted = limit.IsAdopted
+			if c.IsAdopted {
+				c.Allowed |= c.Mode // for release 0.9.0, which ignores that field
+			}
 			if c.State == mirror.Directory && t.isShared(owner, path.Join(t.top, c.Name)) {
 				c.Allowed &= c.Mode // so that it counts as up to date without the permissions that it cannot gain
 			}

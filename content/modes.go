@@ -116,6 +116,9 @@ type sourceWithDirs struct {
 	filemq.Source
 	dirs *publishedDirs
 	list *dirList // as of the last Snapshot
+
+	parents map[string]string // for each directory, the modes that its files were last announced with, without their own
+	limited map[string]bool   // the files that the last Snapshot has announced with fewer permissions
 }
 
 // Snapshot implements filemq.Source. The empty directories come first, because a receiver may exit
@@ -123,6 +126,7 @@ type sourceWithDirs struct {
 func (s *sourceWithDirs) Snapshot(ctx context.Context) (filemq.State, error) {
 	st, err := s.Source.Snapshot(ctx)
 	s.list = s.dirs.get()
+	s.limitOutdated(ctx, st.Entries)
 	s.addParents(st.Entries)
 	st.Entries = append(s.list.emptyEntries(), st.Entries...)
 	return st, err
@@ -143,8 +147,56 @@ func (s *sourceWithDirs) Changes(ctx context.Context, after filemq.Revision) (fi
 
 func (s *sourceWithDirs) addParents(entries []filemq.Entry) {
 	for i := range entries {
-		entries[i].Modes = s.list.withParents(entries[i].Path, s.dirs.ownModes(&entries[i]))
+		e := &entries[i]
+		e.Modes = s.list.withParents(e.Path, s.dirs.ownModes(e))
+		if parents := e.Modes[:strings.LastIndexByte(e.Modes, '/')+1]; parents != "" {
+			s.parents[path.Dir(e.Path)] = parents
+		}
 	}
+}
+
+// limitOutdated restricts the files that have changed together with the modes of their directories. The outbox notices
+// such a change later, and until then, an old secret would be announced as part of an open directory.
+func (s *sourceWithDirs) limitOutdated(ctx context.Context, entries []filemq.Entry) {
+	hasChanged := map[string]bool{}
+	for dir, before := range s.parents {
+		const anyMode = "0"
+		hasChanged[dir] = s.list.withParents(dir+"/x", anyMode) != before+anyMode
+	}
+	wasLimited := s.limited
+	s.parents = map[string]string{}
+	s.limited = map[string]bool{}
+	for i := range entries {
+		e := &entries[i]
+		if !hasChanged[path.Dir(e.Path)] && !wasLimited[e.Path] {
+			continue
+		}
+		if modes := disk.ParseModes(e.Modes); modes != nil {
+			if lost := modes[0].Mode & 0o077 &^ s.presentMode(ctx, e.Path); lost != 0 {
+				modes[0].Mode &^= lost
+				e.Modes = disk.FileModes(modes[0])
+				s.limited[e.Path] = true
+			}
+		}
+	}
+}
+
+// presentMode returns the permissions that a published version has now, or none if it has been replaced or removed.
+func (s *sourceWithDirs) presentMode(ctx context.Context, name string) fs.FileMode {
+	f, err := s.Open(ctx, name)
+	if err != nil {
+		return 0
+	}
+	defer f.Close() // opened read-only
+	file, isFile := f.(interface{ Stat() (fs.FileInfo, error) })
+	if !isFile {
+		return fs.ModePerm
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Mode()
 }
 
 // noteSource records whether a name is about to be published from a copy in a private directory.
@@ -198,14 +250,16 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 			return nil // the transfer reports why the file is missing
 		}
 		b.noteListed(name)
-		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) || b.senders.SharesMetadata(name) {
+		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
 			return b.setParentModes(ctx, e)
 		}
-	} else if err := b.admitDir(ctx, e); err != nil {
+		return b.senders.SetModes(b.asOwner(ctx), e, hooks.Of(b.Store).SetModes)
+	}
+	if err := b.admitDir(ctx, e); err != nil {
 		return err
 	}
 	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
-	if !errors.Is(err, fs.ErrExist) || !disk.AreDirModes(e.Modes) {
+	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
@@ -220,7 +274,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 // to its command, which would not run again to repair it.
 func (b *inbox) limitCopy(ctx context.Context, e filemq.Entry) error {
 	r := b.senders.Get(e.Path)
-	isCopy := b.owns(e.Path) && r.Covers(e.SHA256) && !b.senders.SharesMetadata(e.Path)
+	isCopy := b.owns(e.Path) && r.Covers(e.SHA256)
 	if !framing.IsPrivateFile(e.Modes) || !isCopy || b.rights.check(e.Path) != nil || b.isInstalled(ctx, r) {
 		return nil
 	}
@@ -250,7 +304,13 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 }
 
 func (b *inbox) asOwner(ctx context.Context) context.Context {
-	return b.mirror.Context(b.senders.asOwner(ctx, b.sender))
+	return fileguard.WithSecrets(b.mirror.Context(b.senders.asOwner(ctx, b.sender)), b.mayBeSecret)
+}
+
+// mayBeSecret reports whether a file is a copy that the sender could open again.
+func (b *inbox) mayBeSecret(name string) bool {
+	isAnothers := b.mirror != nil && !b.isOwnCopy(name)
+	return !isAnothers && b.owns(name)
 }
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.

@@ -39,6 +39,9 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 	if err != nil {
 		return false, err
 	}
+	if s.isInPlace(c) {
+		return true, s.keepInPlace(c)
+	}
 	s.commitInGroup(c)
 	if c.needsCopy() {
 		s.commitCopy(c)
@@ -84,6 +87,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: isUnedited(st), isClaimed: !fileguard.IsASCII(name)}
 		s.index.put(c.record)
 	}
+	s.noteCommit(c)
 	s.mu.Lock()
 	delete(s.parts, name)
 	s.mu.Unlock()

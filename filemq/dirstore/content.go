@@ -25,6 +25,9 @@ type content struct {
 // chmod or a new link changes it too.
 func (c *content) IsTouched() bool { return c.touched }
 
+// Stat describes the file as it is now.
+func (c *content) Stat() (fs.FileInfo, error) { return c.file.Stat() }
+
 // readingFile is a large file that is being hashed.
 type readingFile struct {
 	record

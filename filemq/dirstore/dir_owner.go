@@ -20,6 +20,20 @@ type ownedDir struct {
 	ID string `json:"id,omitempty"`
 	// Mirror is like fileguard.Receipt.Mirror.
 	Mirror string `json:"mirror,omitempty"`
+	// IsAdopted means that a top directory was handed over, and IsGroupWritable that a group then shared a directory of
+	// its tree. The umask does not limit the group's permissions in such a tree.
+	IsAdopted       bool `json:"adopted,omitempty"`
+	IsGroupWritable bool `json:"group_writable,omitempty"`
+}
+
+// topOf returns the top directory of a name, which includes the directory of its group.
+func topOf(name string) string {
+	top, rest, _ := strings.Cut(name, "/")
+	if !strings.HasPrefix(top, "@") || rest == "" {
+		return top
+	}
+	second, _, _ := strings.Cut(rest, "/")
+	return name[:len(top)+1+len(second)]
 }
 
 // sharedMark begins the sender of an adopted directory that may contain the files of others, and therefore must
@@ -112,11 +126,14 @@ func (s *Store) handOverDir(ctx context.Context, dir string, isShared bool) erro
 }
 
 // handOverTree implements hooks.Store.HandOverTree.
-func (s *Store) handOverTree(ctx context.Context, dir string) error {
+func (s *Store) handOverTree(ctx context.Context, dir string, isGroupWritable bool) error {
 	s.names.Lock()
 	defer s.names.Unlock()
 	owner := disk.OwnerMode(ctx)
-	return wrap(dir, s.ownedDirs.Put(ownedDir{Name: cmp.Or(s.recordOf(dir).Name, dir), Sender: sharedMark + owner, Tree: owner, ID: s.dirID(dir)}))
+	return wrap(dir, s.ownedDirs.Put(ownedDir{
+		Name: cmp.Or(s.recordOf(dir).Name, dir), Sender: sharedMark + owner, Tree: owner, ID: s.dirID(dir),
+		IsAdopted: true, IsGroupWritable: isGroupWritable,
+	}))
 }
 
 // isReplacedTop reports whether a top directory may no longer be the one that was created for its sender.

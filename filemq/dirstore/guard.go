@@ -38,7 +38,7 @@ func (s *Store) setHooks() {
 	h.RemoveDirs = s.removeDirs
 	h.OwnedDirs = s.ownedDirsBelow
 	h.MarkDir = s.markDir
-	h.AllowedMode = s.allowedMode
+	h.Limit = s.treeLimit
 	h.TreeOwner = s.treeOwner
 	h.ClaimTree = s.claimTree
 	h.AdoptDir = s.adoptDir
@@ -90,7 +90,7 @@ func (s *Store) markDeleted(name string, at time.Time) error {
 }
 
 // askGuard asks the guard in ctx, if any, whether a file may be replaced or deleted. wasSeen reports
-// whether a stamp is that of the file that the guard saw.
+// whether a stamp is that of the file that the guard saw. Its caller must hold names.
 func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (wasSeen func(stamp) bool, err error) {
 	guard := fileguard.From(ctx)
 	if guard == nil {
@@ -107,7 +107,7 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 		// older one. After an error, replacing the file is the best remedy.
 		_ = s.awaitFlushed(name)
 	}
-	return func(now stamp) bool { return now == seen }, guard(next, errors.Is(err, fs.ErrNotExist))
+	return func(now stamp) bool { return now == seen || s.openings.isOnlyClosed(name, seen, now) }, guard(next, errors.Is(err, fs.ErrNotExist))
 }
 
 // recheck fails if a file is not the one that askGuard saw. Call it immediately before changing the file.

@@ -3,7 +3,6 @@ package dirstore
 import (
 	"cmp"
 	"context"
-	"io/fs"
 	"path"
 	"strings"
 
@@ -46,10 +45,10 @@ func (s *Store) removeDirs(ctx context.Context, dirs []string) (err error) {
 	return err
 }
 
-// allowedMode implements hooks.Store.AllowedMode.
-func (s *Store) allowedMode() fs.FileMode {
+// treeLimit implements hooks.Store.Limit.
+func (s *Store) treeLimit(name string) disk.Limit {
 	s.names.Lock()
 	defer s.names.Unlock()
-	allowed, _ := s.probeAccess() // After an error, no mode seems right, so they are all set again.
-	return allowed.Mode.Perm()
+	limit, _ := s.limitOf(name) // After an error, no mode seems right, so they are all set again.
+	return limit
 }

@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"os"
@@ -44,7 +45,7 @@ func groupOfNew(dir disk.Access) int {
 
 // limitedFileRule is like fileRule, for a store that does not preserve modes. source only withholds permissions.
 func (s *Store) limitedFileRule(dir disk.Access, old fs.FileInfo, source disk.Access) (disk.Copy, error) {
-	rule, err := s.fileRule(dir, old, nil)
+	rule, err := s.fileRule(dir, old)
 	if rule.Replaced != nil {
 		rule.Source.Mode &^= unreadableClasses(source.ModeFor(rule.Replaced.Group))
 		return rule, err
@@ -84,7 +85,7 @@ func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Acc
 	}
 	above, err := s.followDirModes(ctx, path.Dir(dir), modes[1:]) // The store's directory stands for all beyond it.
 	source := modes[0].Behind(above)
-	const listAndEnter, enter = 0o055, 0o011
+	const listAndEnter = 0o055
 	if err != nil || source.Mode&listAndEnter == listAndEnter {
 		return noLimit, err
 	}
@@ -95,7 +96,7 @@ func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Acc
 	isOwn := s.ownedDirs != nil && s.ownerOf(dir) == disk.OwnerMode(ctx)
 	if isOwn && info.Mode()&fs.ModeSticky == 0 { // several users share a sticky one
 		s.limitDir(dir, info, source)
-	} else if info.Mode()&enter&^source.ModeFor(disk.AccessOf(info).Group) != 0 {
+	} else if info.Mode()&enterBits&^source.ModeFor(disk.AccessOf(info).Group) != 0 {
 		return source, nil
 	}
 	return noLimit, nil
@@ -117,8 +118,5 @@ func (s *Store) limitCopy(ctx context.Context, name string, info fs.FileInfo, mo
 	limit, err := s.followDirModes(ctx, path.Dir(name), modes[1:])
 	limited := disk.AccessOf(info)
 	limited.Mode &^= unreadableClasses(modes[0].Behind(limit).ModeFor(limited.Group))
-	if info.Mode().IsRegular() {
-		s.change(name, info, disk.Copy{Source: limited})
-	}
-	return err
+	return cmp.Or(s.changeFile(name, info, disk.Copy{Source: limited}), err)
 }

@@ -66,46 +66,57 @@ func (s *Store) probeAccess() (disk.Access, error) {
 	return s.probed, errors.Join(err, file.Close(), s.partDir.discard(name))
 }
 
-// copyOf returns the rule for a copy with the announced access, to which it adds ownerBits. The caller
-// must hold names.
-func (s *Store) copyOf(announced disk.Access, ownerBits fs.FileMode) (rule disk.Copy, err error) {
+// limitOf returns the limit for the tree that contains a name. The caller must hold names.
+func (s *Store) limitOf(name string) (disk.Limit, error) {
+	allowed, err := s.probeAccess()
+	top := s.recordOf(topOf(name))
+	limit := disk.Limit{Allowed: allowed.Mode.Perm(), IsAdopted: top.IsAdopted}
+	if top.IsGroupWritable {
+		limit.Allowed |= groupBits
+	}
+	return limit, err
+}
+
+// copyOf returns the rule for a copy with the announced access, to which it adds ownerBits. has is zero for a new copy.
+// The caller must hold names.
+func (s *Store) copyOf(name string, announced, has disk.Access, ownerBits fs.FileMode) (rule disk.Copy, err error) {
 	rule = disk.Copy{Source: announced, IsMirror: hooks.Of(&s.cfg).Preserve == hooks.ExactModes}
 	if !rule.IsMirror {
-		if announced.GroupOnlyBits() == 0 { // before the umask takes permissions from others
-			rule.Source.Group = disk.AnyGroup
-		}
-		var allowed disk.Access
-		allowed, err = s.probeAccess()
-		rule.Source.Mode &= allowed.Mode
+		var limit disk.Limit
+		limit, err = s.limitOf(name)
+		rule.Source = limit.Of(announced, has)
 	}
 	rule.Source.Mode |= ownerBits
 	return rule, err
 }
 
-// fileRule returns the rule for a received file in dir. Its mode is that in modes, that of the file that it
-// replaces, or that of any new file. The caller must hold names.
-func (s *Store) fileRule(dir disk.Access, old fs.FileInfo, modes []disk.Access) (rule disk.Copy, err error) {
-	if len(modes) > 0 {
-		rule, err = s.copyOf(modes[0], ownerFileBits)
-	} else {
-		var allowed disk.Access
-		allowed, err = s.probeAccess()
-		rule.Source = disk.Access{Mode: allowed.Mode&0o666 | ownerFileBits, Group: disk.AnyGroup}
+// preservedFileRule returns the rule for a received file in dir that gets the mode of its source. old is the file that
+// it replaces, or nil. The caller must hold names.
+func (s *Store) preservedFileRule(name string, dir disk.Access, old fs.FileInfo, source disk.Access) (disk.Copy, error) {
+	var has disk.Access
+	var replaced *disk.Access
+	if old != nil && !disk.AccessOf(old).IsPlantedIn(dir) {
+		has = disk.AccessOf(old)
+		replaced = &has
 	}
+	rule, err := s.copyOf(name, source, has, ownerFileBits)
 	rule.Dir = dir
-	if old == nil {
-		return rule, err
-	}
-	replaced := disk.AccessOf(old)
-	if !replaced.IsPlantedIn(dir) {
-		rule.Replaced = &replaced
-	}
-	switch {
-	case len(modes) > 0:
-	case rule.Replaced != nil:
-		rule.Source = replaced
-	default: // it can only withhold permissions
-		rule.Source.Mode &= replaced.Mode &^ replaced.GroupOnlyBits()
+	rule.Replaced = replaced
+	return rule, err
+}
+
+// fileRule is like preservedFileRule, but the mode is that of old, or that of any new file.
+func (s *Store) fileRule(dir disk.Access, old fs.FileInfo) (disk.Copy, error) {
+	allowed, err := s.probeAccess()
+	rule := disk.Copy{Source: disk.Access{Mode: allowed.Mode & 0o666, Group: disk.AnyGroup}, Dir: dir}
+	if old != nil {
+		replaced := disk.AccessOf(old)
+		if replaced.IsPlantedIn(dir) { // it can only withhold permissions
+			rule.Source.Mode &= replaced.Mode &^ replaced.GroupOnlyBits()
+		} else {
+			rule.Source = replaced
+			rule.Replaced = &replaced
+		}
 	}
 	rule.Source.Mode |= ownerFileBits
 	return rule, err
@@ -151,10 +162,13 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 		old = nil // The mode of a link allows everything.
 	}
 	var rule disk.Copy
-	if len(modes) > 0 && !s.preservesModes() {
-		rule, err = s.limitedFileRule(disk.AccessOf(dir.info), old, modes[0])
-	} else {
-		rule, err = s.fileRule(disk.AccessOf(dir.info), old, modes)
+	switch in := disk.AccessOf(dir.info); {
+	case len(modes) == 0:
+		rule, err = s.fileRule(in, old)
+	case s.preservesModes():
+		rule, err = s.preservedFileRule(name, in, old, modes[0])
+	default:
+		rule, err = s.limitedFileRule(in, old, modes[0])
 	}
 	if err != nil {
 		return err
@@ -200,12 +214,34 @@ func (s *Store) warnOfChmod(name string, err error) {
 	}
 }
 
+// forExisting completes a rule for an entry with the access has, and reports whether it would change that.
+func forExisting(rule *disk.Copy, has disk.Access) (isChange bool) {
+	rule.Replaced = &has
+	rule.Dir = has // a directory has inherited the setgid bit
+	return disk.HasModes && !rule.IsSetIn(has)
+}
+
+// changeFile is like change, but returns errHasHardLinks if other names would change too. It also saves the scanner
+// from reading the file again.
+func (s *Store) changeFile(name string, info fs.FileInfo, rule disk.Copy) error {
+	if !info.Mode().IsRegular() || !forExisting(&rule, disk.AccessOf(info)) {
+		return nil
+	}
+	if disk.HasHardLinks(info) {
+		return errHasHardLinks
+	}
+	s.change(name, info, rule)
+	r, had := s.index.get(name), stampOf(info)
+	if now, err := s.files.stamp(name); err == nil && r != nil && r.at.stamp == had && now.sameContent(had) && now.inode == had.inode {
+		s.index.put(&record{entry: r.entry, at: fileState{stamp: now}, exact: r.exact})
+	}
+	return nil
+}
+
 // change applies a rule to an existing file or directory. The caller must hold names.
 func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
 	has := disk.AccessOf(info)
-	rule.Replaced = &has
-	rule.Dir = has // a directory has inherited the setgid bit
-	if !disk.HasModes || rule.IsSetIn(has) {
+	if !forExisting(&rule, has) {
 		return
 	}
 	if !info.IsDir() {
@@ -254,40 +290,55 @@ func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry, modes []disk
 
 // setModes implements hooks.Store.SetModes.
 func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
-	modes := disk.ParseModes(e.Modes)
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
 	s.claimFile(e.Path)
+	info, err := s.setModesInPlace(ctx, e)
+	if errors.Is(err, errHasHardLinks) {
+		return s.separate(ctx, e, info)
+	}
+	return wrap(e.Path, err)
+}
+
+// setModesInPlace is setModes, except for a file that has to be separated from its hard links, which it describes.
+func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry) (fs.FileInfo, error) {
+	modes := disk.ParseModes(e.Modes)
 	verified := s.verifyTouched(ctx, &e, modes)
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
-		return err
+		return nil, err
 	}
 	if disk.AreDirModes(e.Modes) && len(modes) > 0 && s.preservesModes() {
-		return wrap(e.Path, s.makeEmptyDir(ctx, e.Path, modes))
+		return nil, s.makeEmptyDir(ctx, e.Path, modes)
 	}
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
-	isSame := err == nil && r != nil && r.entry.SameContent(&e) &&
-		(!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
-	if !isSame || !s.files.isFile(info.Mode()) {
-		return nil
+	if err != nil || !s.files.isFile(info.Mode()) {
+		return nil, nil
 	}
-	if len(modes) > 0 && !s.preservesModes() {
-		return wrap(e.Path, s.limitCopy(ctx, e.Path, info, modes))
+	withheld := s.noteModes(e.Path, e.Modes)
+	isSame := r != nil && r.entry.SameContent(&e) && (!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
+	switch {
+	case !isSame:
+		return nil, s.reopenEdited(ctx, e.Path, modes, withheld)
+	case len(modes) == 0:
+	case !s.preservesModes():
+		return info, s.limitCopy(ctx, e.Path, info, modes)
+	default:
+		// A copy has the owner's bits, but a file of the user may not.
+		rule, err := s.copyOf(e.Path, modes[0], disk.AccessOf(info), ownerFileBits&info.Mode())
+		if err == nil {
+			err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:])
+		}
+		if err == nil {
+			err = s.changeFile(e.Path, info, rule)
+		}
+		if err != nil {
+			return info, err
+		}
 	}
-	defer s.followTime(r, stampOf(info), e.ModTime)
-	if len(modes) == 0 {
-		return nil
-	}
-	rule, err := s.copyOf(modes[0], ownerFileBits&info.Mode()) // a copy has them, but a file of the user may not
-	if err == nil {
-		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:])
-	}
-	if err == nil && info.Mode().IsRegular() {
-		s.change(e.Path, info, rule)
-	}
-	return wrap(e.Path, err)
+	s.followTime(r, stampOf(info), e.ModTime)
+	return info, nil
 }

@@ -176,19 +176,22 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 		if err != nil {
 			return err
 		}
-		rule, err := s.copyOf(modes[i], ownerDirBits)
+		has := disk.AccessOf(info)
+		rule, err := s.copyOf(dir, modes[i], has, ownerDirBits)
 		if err != nil {
 			return err
 		}
 		_, isExclusive := s.ownsDir(ctx, dir)
 		gains := rule.Source.Mode.Perm()&^info.Mode() != 0
+		mayFollow := isExclusive && (!gains || !s.isReplacedTop(dir))
 		switch {
-		case isExclusive && (!gains || !s.isReplacedTop(dir)):
+		case mayFollow && s.prepareOpening(ctx, dir, has.Mode, rule.Source.Mode):
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
-			rule.Source = disk.AccessOf(info)
+			rule.Source = has
 		default:
-			rule.Source = disk.AccessOf(info)
-			rule.Source.Mode &= modes[i].ModeFor(rule.Source.Group) | ownerDirBits
+			anyGain := disk.Limit{Allowed: fs.ModePerm, IsAdopted: s.recordOf(topOf(dir)).IsAdopted}
+			rule.Source = has
+			rule.Source.Mode &= anyGain.Of(modes[i], has).ModeFor(has.Group) | ownerDirBits
 		}
 		s.change(dir, info, rule)
 		dir = path.Dir(dir)

@@ -22,6 +22,7 @@ type partial struct {
 	modes     string // Entry.Modes, set by Commit
 	target    string // set by Commit if it is a symbolic link
 	resumable bool   // a later Create or Resume can resume it
+	separates bool   // it replaces an identical file on purpose: see Store.separate
 	file      *os.File
 
 	mu    sync.Mutex

@@ -58,6 +58,7 @@ type Store struct {
 	ownedDirs        *appendfile.Log[ownedDir] // nil in a source; changed with names held
 	emptyDirs        int                       // guarded by names; records in ownedDirs with emptyMark
 	probed           disk.Access               // guarded by names; zero until probeAccess has found it
+	openings         openings                  // guarded by names
 	hasWarnedOfChmod bool                      // guarded by names
 	rereads          map[string]reading        // guarded by names; the last call of reread for each name
 
@@ -108,7 +109,8 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{
 		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: files, index: newIndex(cfg.Deletions),
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
-		direct: map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), round: newPublishRound(),
+		openings: newOpenings(),
+		direct:   map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), round: newPublishRound(),
 		rereads: map[string]reading{},
 	}
 	s.setHooks()

@@ -13,6 +13,9 @@ const AnyGroup = -1
 
 const groupBits fs.FileMode = 0o070
 
+// GroupWrite is the permission with which a group shares a file or directory.
+const GroupWrite fs.FileMode = 0o020
+
 // ownGroup returns the primary group of this process.
 var ownGroup = sync.OnceValue(os.Getegid)
 
@@ -53,6 +56,30 @@ func (a Access) Behind(dir Access) Access {
 	}
 	a.Mode &^= (enter &^ dir.ModeFor(a.Group)) * 0o7
 	return a
+}
+
+// A Limit is what a receiver lets the copies in one tree have of their sources' permissions.
+type Limit struct {
+	Allowed fs.FileMode // the permission bits that a copy can gain
+	// IsAdopted means that the tree has had users before its sender. A copy then keeps those of its permissions that its
+	// source has too. If both groups can write, their IDs may differ.
+	IsAdopted bool
+}
+
+// Of returns the Copy.Source for a copy whose access is has, which is zero for a new one.
+func (l Limit) Of(source, has Access) Access {
+	if l.IsAdopted {
+		l.Allowed |= has.Mode.Perm()
+	}
+	kept := source.Mode & has.Mode & groupBits
+	if source.GroupOnlyBits() == 0 { // before the umask takes permissions from others
+		source.Group = AnyGroup
+	}
+	source.Mode &= l.Allowed
+	if l.IsAdopted && kept&has.GroupOnlyBits()&GroupWrite != 0 {
+		return Access{Mode: source.ModeFor(has.Group) | kept, Group: has.Group}
+	}
+	return source
 }
 
 // IsSetgid reports whether a directory passes its group on to new entries.
@@ -125,7 +152,7 @@ func (c *Copy) Apply(file Changeable, has Access) (Access, error) {
 			return nil
 		}
 		if has.Mode.IsDir() {
-			mode |= has.Mode & fs.ModeSetgid
+			mode |= has.Mode & (fs.ModeSetgid | fs.ModeSticky)
 		}
 		has.Mode = has.Mode.Type() | mode
 		return file.Chmod(mode)

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // Store contains the hooks of a dirstore.Store. Entry and Digest are filemq.Entry and
@@ -58,7 +60,8 @@ type Store[Entry, Digest any] struct {
 	// directories: see disk.WithOwnerMode.
 
 	// SetModes applies the modes of an entry to the file, if it has that content, and to its
-	// directories. If the entry is an empty directory, SetModes creates it, but does not flush it.
+	// directories. If the entry is an empty directory, SetModes creates it, but does not flush it. A file
+	// with hard links is replaced with a copy first.
 	SetModes func(ctx context.Context, e Entry) error
 	// ReleaseDir removes a directory if it is empty, and was created for the owner.
 	ReleaseDir func(ctx context.Context, name string)
@@ -70,8 +73,8 @@ type Store[Entry, Digest any] struct {
 	OwnedDirs func(ctx context.Context, prefix string) map[string]string
 	MarkDir   func(ctx context.Context, name, mark string) error
 
-	// AllowedMode returns the permission bits that the umask allows.
-	AllowedMode func() fs.FileMode
+	// Limit returns the limit for the modes in the tree that contains a name.
+	Limit func(name string) disk.Limit
 
 	// TreeOwner returns for whom a top directory was created or claimed, with StoreConfig.Archive. It returns ""
 	// if that is unknown, or the directory has been replaced since. It takes no lock.
@@ -83,8 +86,8 @@ type Store[Entry, Digest any] struct {
 	// HandOverDir does that regardless of its present owner. If it is shared with the files of others, it gains no
 	// permissions.
 	HandOverDir func(ctx context.Context, name string, isShared bool) error
-	// HandOverTree is HandOverDir for a shared top directory, and also sets its TreeOwner.
-	HandOverTree func(ctx context.Context, name string) error
+	// HandOverTree is HandOverDir for a shared top directory, and also sets its TreeOwner and its Limit.
+	HandOverTree func(ctx context.Context, name string, isGroupWritable bool) error
 	// OwnsDir reports whether a directory counts as created for the owner, and whether it is also not shared.
 	OwnsDir func(ctx context.Context, name string) (isOwn, isExclusive bool)
 	// FlushOwners returns once the owners of all directories would survive a power cut.

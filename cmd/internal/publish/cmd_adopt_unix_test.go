@@ -262,3 +262,20 @@ func TestATreeThatNeedsSeveralRequestsIsNotSent(t *testing.T) {
 	l.restart("--adopt tree")
 	l.publish("--mirror --expect=lab", 0, "ADOPTED   903 files", "sent 0 times")
 }
+
+func TestAGroupKeepsItsAccessToAnAdoptedTree(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	l.put(l.copy, "a=a b=b d/c=d/c")
+	for _, tree := range []string{l.src, l.copy} {
+		hosttest.Chmod(t, tree+"/d", os.ModeSetgid|0o775)
+		hosttest.Chmod(t, tree+"/d/c", 0o664)
+		hosttest.Chmod(t, tree+"/a", 0o666)
+	}
+	l.restart("--adopt tree")
+	l.mirror("--expect=lab")
+	l.put(l.src, "a=next d/new=new")
+	hosttest.Chmod(t, l.src+"/a", 0o666)
+	hosttest.Chmod(t, l.src+"/d/new", 0o664)
+	l.mirror("--expect=lab")
+	hosttest.WantModes(t, l.copy, map[string]string{"a": "-rw-rw-rw-", "d": "dgrwxrwxr-x", "d/c": "-rw-rw-r--", "d/new": "-rw-rw-r--"})
+}

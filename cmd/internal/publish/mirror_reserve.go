@@ -127,8 +127,9 @@ func (f *reservedFile) isCopiedAs(c *mirror.Copy) bool {
 
 // hasModeOf reports whether a copy has the permissions that a receiver would give it.
 func hasModeOf(c *mirror.Copy, original fs.FileInfo, ownerBits int64) bool {
-	wanted := int64(disk.AccessOf(original).ModeFor(int(c.Group)))
-	return !disk.HasModes || c.Mode == wanted&c.Allowed|ownerBits
+	limit := disk.Limit{Allowed: fs.FileMode(c.Allowed), IsAdopted: c.IsAdopted}
+	has := disk.Access{Mode: fs.FileMode(c.Mode), Group: int(c.Group)}
+	return !disk.HasModes || c.Mode == int64(limit.Of(disk.AccessOf(original), has).ModeFor(has.Group))|ownerBits
 }
 
 // currentIn returns the files of a tree whose copies are up to date.

@@ -136,7 +136,9 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		_, isInherited := c.inherited[e.Path]
 		old := c.receipts.Get(e.Path)
 		if isOwn := c.adopts || isInherited || !old.Digest().IsZero(); isOwn && !c.hasReceipt(e.Path, e.SHA256) {
-			changes = append(changes, transfer.ReceiptOf(e.Path, e.SHA256))
+			next := transfer.ReceiptOf(e.Path, e.SHA256)
+			next.WasLinked = c.adopts && c.receipts.HasHardLinks(e.Path)
+			changes = append(changes, next)
 			updated = append(updated, e.Path)
 		}
 	}
@@ -273,7 +275,7 @@ type trackedPartial struct {
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	c := p.to
-	got, err := c.receipts.Commit(c.mirror.Context(ctx), p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := c.receipts.Commit(c.context(ctx), p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if isFree {
 			return filemq.SHA256{}, nil
 		}

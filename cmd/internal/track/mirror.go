@@ -86,16 +86,10 @@ func (t *Mirror) check() error {
 	if err != nil {
 		return err
 	}
-	if contains(src, dst) || contains(dst, src) {
+	if transfer.Contains(src, dst) || transfer.Contains(dst, src) {
 		return console.Usagef("%s and %s must not be inside each other", t.Source, t.Dest)
 	}
 	return nil
-}
-
-// contains reports whether inner is outer, or a directory below it.
-func contains(outer, inner string) bool {
-	rel, err := filepath.Rel(outer, inner)
-	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }
 
 // Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -146,7 +147,12 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 			e.Modes = disk.FileModes(has)
 		}
 	}
-	return hooks.Of(c.Store).SetModes(c.mirror.Context(ctx), e)
+	return c.receipts.SetModes(c.context(ctx), e, hooks.Of(c.Store).SetModes)
+}
+
+// context returns the context for an operation that may create directories or change their modes.
+func (c *trackedCopy) context(ctx context.Context) context.Context {
+	return fileguard.WithSecrets(c.mirror.Context(ctx), c.mayBeSecret)
 }
 
 // mirrorDir copies a directory of the source with its mode, but without its entries. For the source

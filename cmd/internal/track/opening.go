@@ -1,6 +1,8 @@
 package track
 
 import (
+	"crypto/sha256"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -9,12 +11,14 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Users remove a secret from a private directory before they give others access to it. The copy must do both
-// in that order too, although it learns of a new mode sooner than of a deletion.
+// in that order too, although it learns of a new mode sooner than of a deletion. A secret that they restrict or replace
+// causes no wait, because the store closes its old copy.
 
 // viewBits are the permissions with which other users see the contents of a directory.
 const viewBits = 0o055
@@ -35,6 +39,8 @@ type opening struct {
 type openings struct {
 	mu   sync.Mutex
 	dirs map[string]opening // guarded by mu
+
+	touched sync.Map // see noteTouched; the disk.Version of each source
 }
 
 func (o *openings) get(dir string) (_ opening, isKnown bool) {
@@ -100,10 +106,51 @@ func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 			}
 		case c.willDelete(name):
 			orphans = append(orphans, name)
+		default:
+			c.noteTouched(name)
 		}
 		return nil
 	})
 	return orphans
+}
+
+// mayBeSecret reports whether the source of a copy has fewer permissions, may have other content, or is gone.
+func (c *trackedCopy) mayBeSecret(name string) bool {
+	have, err := c.receipts.Lstat(name)
+	if err != nil || c.receipts.Get(name).Digest().IsZero() || c.exclude.Match(name, false) || c.mounts.Lost(name) != "" {
+		return false
+	}
+	source, err := c.sourceInfo(name)
+	if err != nil || source.Mode().Type() != have.Mode().Type() || have.Mode()&^source.Mode()&0o077 != 0 {
+		return true
+	}
+	touched, _ := c.openings.touched.Load(name)
+	return !looksEqual(source, have) && touched != disk.VersionOf(source)
+}
+
+func looksEqual(a, b fs.FileInfo) bool { return a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()) }
+
+// noteTouched records if a source looks changed, but still has the content that was copied. No update would follow to
+// open that copy again.
+func (c *trackedCopy) noteTouched(name string) {
+	have, err := c.receipts.Lstat(name)
+	source, sourceErr := c.sourceInfo(name)
+	receipt := c.receipts.Get(name)
+	if err != nil || sourceErr != nil || !source.Mode().IsRegular() || looksEqual(source, have) || receipt.Digest().IsZero() {
+		return
+	}
+	if source.Size() != have.Size() && c.isUnmodified(name) {
+		return
+	}
+	file, err := os.Open(filepath.Join(c.source, filepath.FromSlash(name)))
+	if err != nil {
+		return
+	}
+	defer file.Close() // opened read-only
+	sum := sha256.New()
+	if _, err := io.Copy(sum, file); err == nil && receipt.Covers(filemq.SHA256(sum.Sum(nil))) {
+		c.openings.touched.Store(name, disk.VersionOf(source))
+	}
 }
 
 // remaining returns those of the orphans that have yet to be deleted.

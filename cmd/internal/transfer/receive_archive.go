@@ -48,6 +48,12 @@ func homeDirs() (dirs []string) {
 	return dirs
 }
 
+// Contains reports whether inner is outer, or a directory below it, even through a bind mount. Both must be real paths.
+func Contains(outer, inner string) bool {
+	_, isInside := pathBelow(outer, inner)
+	return isInside
+}
+
 // pathBelow returns the segments that lead from outer to inner. It compares directories by identity, because
 // they can have several spellings.
 func pathBelow(outer, inner string) (segments []string, isInside bool) {

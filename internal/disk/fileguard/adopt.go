@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -19,19 +20,28 @@ func (m *Mirror) Adopt(ctx context.Context, name string, want engine.SHA256, dig
 	if present, _ := m.digestOf(ctx, name, digest); present != want || want.IsZero() {
 		return false, nil
 	}
-	next := Receipt{Name: name, Sender: m.Sender, SHA256: want.String(), Mirror: m.MarkOf(name), WasLinked: m.hasHardLinks(name)}
+	next := Receipt{Name: name, Sender: m.Sender, SHA256: want.String(), Mirror: m.MarkOf(name), WasLinked: m.HasHardLinks(name)}
 	err := notSaved(m.swap(old, next))
 	return m.Get(name) == next, err
 }
 
-func (s *Receipts) hasHardLinks(name string) bool {
+// HasHardLinks reports whether a file has other names.
+func (s *Receipts) HasHardLinks(name string) bool {
 	info, err := s.Lstat(name)
 	return err == nil && disk.HasHardLinks(info)
 }
 
-// SharesMetadata reports whether an adopted file has other names, whose mode and time its sender must not change.
-func (s *Receipts) SharesMetadata(name string) bool {
-	return s.Get(name).WasLinked && s.hasHardLinks(name)
+// SetModes calls set, which is hooks.Store.SetModes. An adopted file keeps its time for as long as it has other names,
+// which may be the user's. A new mode separates it from those.
+func (s *Receipts) SetModes(ctx context.Context, e engine.Entry, set func(context.Context, engine.Entry) error) error {
+	if s.Get(e.Path).WasLinked && s.HasHardLinks(e.Path) {
+		modes := e
+		modes.ModTime = time.Time{}
+		if err := set(ctx, modes); err != nil || s.HasHardLinks(e.Path) {
+			return err
+		}
+	}
+	return set(ctx, e)
 }
 
 // AdoptDir makes an existing directory count as created for the sender, and marks it. It is shared, unless it

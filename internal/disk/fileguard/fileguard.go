@@ -30,6 +30,7 @@ type (
 	key           struct{}
 	receiptsKey   struct{}
 	permissionKey struct{}
+	secretsKey    struct{}
 )
 
 // With returns a context with which Commit and Delete of a store call guard first.
@@ -63,6 +64,19 @@ func CheckPermission(ctx context.Context) error {
 		return check()
 	}
 	return nil
+}
+
+// WithSecrets returns a context with which a store closes files before their directory opens: those for which mayBeSecret
+// is true, unless they have been announced as part of the open directory. The store holds a lock, so mayBeSecret must
+// not block. It may be nil.
+func WithSecrets(ctx context.Context, mayBeSecret func(name string) bool) context.Context {
+	return context.WithValue(ctx, secretsKey{}, mayBeSecret)
+}
+
+// SecretsFrom returns the function of WithSecrets, or nil.
+func SecretsFrom(ctx context.Context) func(name string) bool {
+	mayBeSecret, _ := ctx.Value(secretsKey{}).(func(string) bool)
+	return mayBeSecret
 }
 
 // A Digester returns the digest of a regular file or a symbolic link in the directory.
@@ -121,6 +135,7 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sende
 		if !present.IsZero() {
 			c.during.Before = present.String()
 		}
+		c.during.WasLinked = present == next && s.Get(is.Path).WasLinked // The store keeps that file.
 		return s.begin(c)
 	}
 	ctx = context.WithValue(ctx, receiptsKey{}, s)
@@ -134,6 +149,14 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sende
 		err = errors.Join(err, cmp.Or(notSaved(endErr), s.Flush()))
 	}
 	return got, err
+}
+
+// IsReplacing reports whether the commit in progress for a name has found this content there.
+func (s *Receipts) IsReplacing(name string, content engine.SHA256) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.commits[name]
+	return c != nil && c.during.Before != "" && c.during.Before == content.String()
 }
 
 // A commit is a change of a receipt that waits for its file to get its name.

@@ -29,6 +29,8 @@ type Copy struct {
 	Mode    int64 // permission bits
 	Group   int64
 	Allowed int64 // the permission bits that the receiver's umask allows
+	// IsAdopted is that of disk.Limit.
+	IsAdopted bool
 }
 
 // Append appends c as a line of a list. A name never contains control characters.
@@ -37,11 +39,16 @@ func (c *Copy) Append(list []byte) []byte {
 	for _, number := range [...]int64{c.ModTime, c.Mode, c.Group, c.Allowed} {
 		list = append(strconv.AppendInt(list, number, 10), '\t')
 	}
-	for _, text := range [...]string{c.Disk, "\t", c.SHA256, "\t", c.Name, "\n"} {
+	for _, text := range [...]string{c.Disk, "\t", c.SHA256, "\t", c.Name} {
 		list = append(list, text...)
 	}
-	return list
+	if c.IsAdopted {
+		list = append(list, "\t"+adoptedField...)
+	}
+	return append(list, '\n')
 }
+
+const adoptedField = "a"
 
 var errMalformed = errors.New("malformed list of copies")
 
@@ -61,6 +68,7 @@ func ParseCopy(line string) (c Copy, err error) {
 	c.Disk = next()
 	c.SHA256 = next()
 	c.Name = next()
+	c.IsAdopted = next() == adoptedField
 	if len(state) != 1 || c.Name == "" {
 		return c, errMalformed
 	}

@@ -3,7 +3,10 @@
 package mirrors
 
 import (
+	"io"
+	"maps"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -97,4 +100,70 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The same commands must close the old copy of a secret that was restricted or replaced, even if its update fails.
+func TestADirectoryOpensOnlyAfterItsSecretsHaveClosed(t *testing.T) {
+	t.Parallel()
+	for _, command := range []string{
+		"track src dst", "track src dst --mirror --once", "publish src --stay", "publish src --mirror --stay", "publish src --mirror --expect r",
+	} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			args := strings.Fields(command)
+			keepsRunning := !slices.Contains(args, "--once") && !slices.Contains(args, "--expect")
+			w := newWorld(t, 2, func(*rand.Rand) settings { return settings{isTrack: args[0] == "track"} })
+			defer func() { t.Logf("steps:\n%s", &w.steps) }()
+			if !w.isTrack {
+				w.startReceiver()
+				args = clitest.OnLoopback(w.port, args...)
+			}
+			w.put("d", node{directory, 0o700})
+			for _, name := range []string{"d/a", "d/edited", "d/replaced", "d/restricted", "d/touched", "d/z"} {
+				w.put(name, node{w.newLabel(), 0o644})
+			}
+			old := maps.Clone(w.source)
+			sender := w.start(args...)
+			check.Eventually(t, "the first copy", func() bool {
+				seen := w.read()
+				return !slices.ContainsFunc(names(w.source), func(name string) bool { return seen[name] != w.source[name] })
+			})
+			if !keepsRunning {
+				w.await(sender, nil)
+			}
+			old["d/edited"] = node{"the secret, with the user's notes", 0o644}
+			w.write(filepath.Join(w.destDir, "d/edited"), old["d/edited"])
+
+			w.save("d/edited", node{w.newLabel(), 0o600})
+			w.save("d/replaced", node{w.newLabel(), 0o644})
+			w.chmod("d/restricted", 0o600)
+			check.NoError(t, os.Chtimes(filepath.Join(w.home, "src/d/touched"), time.Time{}, time.Unix(1e9, 0)))
+			w.chmod("d", 0o755)
+			if !keepsRunning {
+				w.start(args...)
+			}
+			check.Eventually(t, "the public files are readable", func() bool {
+				if hosttest.Mode(filepath.Join(w.destDir, "d")) != "drwxr-xr-x" {
+					return false
+				}
+				for _, name := range []string{"d/edited", "d/replaced", "d/restricted"} {
+					if w.isReadable(name, old[name].content) {
+						t.Fatalf("the old copy of %s is readable", name)
+					}
+				}
+				seen := w.read()
+				return !slices.ContainsFunc([]string{"d/a", "d/replaced", "d/touched", "d/z"}, func(name string) bool { return seen[name] != w.source[name] })
+			})
+		})
+	}
+}
+
+// isReadable reports whether others may read a copy that has some content. It gets both facts from one open file.
+func (w *world) isReadable(name, content string) bool {
+	file, err := os.Open(filepath.Join(w.destDir, name))
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	return check.Must(file.Stat()).Mode()&0o004 != 0 && strings.HasPrefix(string(check.Must(io.ReadAll(file))), content)
 }

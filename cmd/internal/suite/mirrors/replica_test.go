@@ -161,7 +161,7 @@ func (r *replica) settled(seen tree) tree {
 		if n.isDir() && (r.userDirs[name] || r.isAdopted) {
 			n.mode = 0
 		} else if r.isAdopted {
-			n.mode |= 0o600 // An adopted file stays read-only.
+			n.mode = r.copyMode(n) // An adopted file stays read-only, and keeps what the umask would withhold.
 		}
 		if !r.isTouched(name) && !r.isSetAside(name, seen) {
 			settled[name] = n

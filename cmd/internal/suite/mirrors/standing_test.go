@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -81,7 +82,10 @@ func (s *standing) join(name string, isAdopted bool) {
 		for _, name := range names(s.source) {
 			s.write(filepath.Join(r.dir, name), s.source[name])
 		}
-		r.use()
+		isVisibleFile := func(name string) bool { return name != anchor && !s.source[name].isDir() && !treeentry.IsHidden(name) }
+		if slices.ContainsFunc(names(s.source), isVisibleFile) { // Otherwise, the source might not have most of its files.
+			r.use()
+		}
 	}
 	r.startReceiver()
 }

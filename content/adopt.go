@@ -8,7 +8,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -231,7 +230,7 @@ func (t mirroredTree) isUnownedMatch(ctx context.Context, e *filemq.Entry) bool 
 // adoptOriginal adopts a file or directory, and gives it the mode and the time of e.
 func (t mirroredTree) adoptOriginal(ctx context.Context, a *adoption, e filemq.Entry) (mirror.Match, error) {
 	store := hooks.Of(t.Store)
-	e.Modes = e.Modes[strings.LastIndexByte(strings.TrimSuffix(e.Modes, "/"), '/')+1:] // without those of its parents
+	e.Modes = clipModes(e.Path, e.Modes)
 	if disk.AreDirModes(e.Modes) {
 		if isAdopted, err := t.adoptDir(ctx, a, e.Path); !isAdopted {
 			return mirror.NoMatch, err

@@ -17,7 +17,7 @@ const (
 	// maxClaims limits the claims in progress, each of which takes memory for every file of its tree.
 	maxClaims = 8
 	// maxOriginalText limits the digest and the modes of an original that a claim keeps, in bytes.
-	maxOriginalText = 256
+	maxOriginalText = 1 << 10
 )
 
 var errNotHandedOver = errors.New("content: the directory is waiting to be adopted, and this sender has not got it")

@@ -279,3 +279,23 @@ func TestAGroupKeepsItsAccessToAnAdoptedTree(t *testing.T) {
 	l.mirror("--expect=lab")
 	hosttest.WantModes(t, l.copy, map[string]string{"a": "-rw-rw-rw-", "d": "dgrwxrwxr-x", "d/c": "-rw-rw-r--", "d/new": "-rw-rw-r--"})
 }
+
+func TestAdoptedFilesStayReadableWhenTheirDirectoryOpensLater(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	l.put(l.copy, "a=a b=b d/c=d/c notes=mine")
+	for _, tree := range []string{l.src, l.copy} {
+		hosttest.Chmod(t, tree+"/a", 0o644)
+	}
+	hosttest.Chmod(t, l.src, 0o755)
+	hosttest.Chmod(t, l.copy, 0o700)
+	l.restart("--adopt tree")
+	p := clitest.Start(t, nil, clitest.OnLoopback(l.port, "publish", l.src, "--mirror", "--stay")...)
+	p.Want("ADOPTED")
+	check.NoError(t, os.Remove(l.copy+"/notes"))
+	l.remove("b")
+	p.Want("DELETED")
+	l.put(l.src, "new=new")
+	hosttest.AwaitMode(t, l.copy, "drwxr-xr-x")
+	hosttest.AwaitMode(t, l.copy+"/a", "-rw-r--r--")
+}

@@ -43,6 +43,15 @@ func (m *mirrorRun) originals(tree *mirrorTree, published map[string]string, isL
 
 // withMetadata adds their times and modes to the files of a tree, and then its directories.
 func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all []mirror.Original) {
+	dirs := *m.dirs.Load()
+	access := make(map[string]disk.Access, len(dirs))
+	for _, dir := range dirs {
+		access[dir.Name] = disk.AccessOf(dir.Info)
+	}
+	modeOf := func(dir string) (disk.Access, bool) {
+		a, isKnown := access[dir]
+		return a, isKnown
+	}
 	for _, o := range files {
 		stat := os.Stat // It may be a link that is sent as a file.
 		if treeentry.IsLinkHex(o.SHA256) {
@@ -50,11 +59,11 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 		}
 		if info, err := stat(filepath.Join(tree.Dir, filepath.FromSlash(o.Name))); err == nil {
 			o.ModTime = info.ModTime().UnixNano()
-			o.Modes = disk.FileModes(disk.AccessOf(info))
+			o.Modes = disk.WithParentModes(tree.name+"/"+o.Name, disk.FileModes(disk.AccessOf(info)), modeOf)
 			all = append(all, o)
 		}
 	}
-	for _, dir := range *m.dirs.Load() { // Each follows those in it.
+	for _, dir := range dirs { // Each follows those in it.
 		if name, isInTree := strings.CutPrefix(dir.Name+"/", tree.name+"/"); isInTree {
 			all = append(all, mirror.Original{Name: path.Clean(name), Modes: disk.DirModes(disk.AccessOf(dir.Info))})
 		}

@@ -97,6 +97,12 @@ func parse(line []byte, isWhole bool) (message, error) {
 		return m, errorf(codeRequest, "id: expected a number or a string")
 	}
 	switch {
+	case isOversized(line):
+		if len(m.ID) > writeSize {
+			m.ID = nil // The response would repeat it.
+		}
+		const form = "the line has too many values, or exceeds %d MiB without its content: send large data as text or body64"
+		return m, errorf(codeTooLarge, form, maxFieldBytes>>20)
 	case bytes.TrimSpace(line)[0] != '{':
 		return m, errorf(codeRequest, "expected one object per line; batches are not supported")
 	case err != nil:

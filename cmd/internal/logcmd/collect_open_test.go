@@ -47,7 +47,7 @@ func TestOneCollectorPerFile(t *testing.T) {
 		}
 		other.Close()
 	}
-	if err := rotateStore(t.Context(), "mesh.db", "old.db"); err != nil {
+	if err := rotateStore(t.Context(), "mesh.db", "old.db", slog.New(slog.DiscardHandler)); err != nil {
 		t.Fatalf("rotating the log: %v", err)
 	}
 	wantRefused("after a rotation")

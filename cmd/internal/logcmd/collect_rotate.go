@@ -17,7 +17,7 @@ import (
 )
 
 // Windows cannot rename an open file, so "log rotate" creates a request file next to the log. The
-// collector keeps the log closed while that file exists, and then reopens or recreates it.
+// collector keeps the log closed while that file exists, and then reopens it.
 const (
 	// requestSuffix is appended to the log's path to name the request file.
 	requestSuffix = "-rotate"
@@ -30,8 +30,8 @@ const (
 var errLogOpen = errors.New("another program has the log open")
 
 // rotateStore renames the log db to a new name as soon as no program has it open. A running collector is
-// asked to close it. rotateStore gives up after rotateTimeout, or when ctx is done.
-func rotateStore(ctx context.Context, db, to string) (err error) {
+// asked to close it. rotateStore then starts the next log. It gives up after rotateTimeout, or when ctx is done.
+func rotateStore(ctx context.Context, db, to string, log *slog.Logger) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
 	defer cancel()
 	if _, err := os.Stat(db); errors.Is(disk.Explain(db, err), fs.ErrNotExist) {
@@ -59,6 +59,12 @@ func rotateStore(ctx context.Context, db, to string) (err error) {
 	defer retry.Stop()
 	for {
 		err := moveClosedLog(context.WithoutCancel(ctx), db, to)
+		if err == nil {
+			if err := sqlite.StartSuccessor(context.WithoutCancel(ctx), db, to); err != nil {
+				log.Warn("the new log does not continue the old one, so a restarted collector may repeat records", "err", err)
+			}
+			return nil
+		}
 		inUse := errors.Is(err, errLogOpen) || errors.Is(err, store.ErrBusy) || isSharingViolation(err)
 		if !inUse {
 			return err

@@ -15,8 +15,9 @@ func newLogRotate() *cobra.Command {
 		Use:   "rotate FILE",
 		Short: "Move a stored log to another file and start a new one",
 		Long: `Rename a log's SQLite file to FILE, which must not exist and must be on the same
-file system. A running collector closes the log briefly and continues in a new
-file with the original name. Nodes buffer their records in the meantime.
+file system. A new log with the original name, owner and permissions continues
+it without repeating records. A running collector closes the log briefly, and
+nodes buffer their records in the meantime.
 
 When the command exits, FILE is complete and no program has it open.`,
 		Example: "  zyre log rotate --db mesh.db monday.db",
@@ -31,7 +32,11 @@ When the command exits, FILE is complete and no program has it open.`,
 			if args[0] == "" {
 				return console.Usagef("the file name is empty")
 			}
-			return rotateStore(cmd.Context(), db, args[0])
+			log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
+			if err != nil {
+				return err
+			}
+			return rotateStore(cmd.Context(), db, args[0], log)
 		},
 	}
 	cli.PathVar(cmd.Flags(), &db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")

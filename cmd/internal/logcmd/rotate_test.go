@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
@@ -46,6 +47,27 @@ func TestRotationLosesAndRepeatsNothing(t *testing.T) {
 	if code := collector.Interrupt(); code != cli.ExitOK {
 		t.Errorf("exit code %d: %s", code, collector.Stderr)
 	}
+}
+
+func TestARestartAfterARotationRepeatsNothing(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	dir := t.TempDir()
+	db := filepath.Join(dir, "mesh.db")
+	old := filepath.Join(dir, "monday.db")
+	nodes, logs := reporters(t, port, 1)
+	collect := func(line string) kept {
+		collector := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "collect", "--db", db)...)
+		logs[0].Info(line)
+		awaitStored(t, db, nodes[0].ID(), line)
+		check.Equal(t, "exit code", collector.Interrupt(), cli.ExitOK)
+		return awaitStored(t, db, nodes[0].ID(), line)
+	}
+	first := collect("before")
+	code, _, stderr := clitest.Execute(t, "", "log", "rotate", "--db", db, old)
+	check.Equal(t, "exit code", code, cli.ExitOK)
+	check.Equal(t, "warnings", stderr, "")
+	check.Equal(t, "the first record of the new log", collect("after").oldest, first.newest+1)
 }
 
 func TestRotateRefusesBadNames(t *testing.T) {

@@ -202,7 +202,7 @@ func TestCommandsCompleteTheLogOfAKilledCollector(t *testing.T) {
 		var running []*disk.Locked
 		switch tt.situation {
 		case "rotated":
-			check.NoError(t, rotateStore(t.Context(), db, db+".old"))
+			check.NoError(t, rotateStore(t.Context(), db, db+".old", slog.New(slog.DiscardHandler)))
 			db += ".old"
 		case "running":
 			running = []*disk.Locked{check.Must(disk.LockBeside(db)), check.Must(openSpool(db + spoolSuffix)).file}

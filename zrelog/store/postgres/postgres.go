@@ -217,6 +217,6 @@ func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, e
 
 // Nodes implements store.Store.
 func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
-	nodes, err := tables.Nodes(ctx, reader{s.pool}, "'00000000-0000-0000-0000-000000000000'")
+	nodes, err := tables.Nodes(ctx, reader{s.pool}, "uuid <> '00000000-0000-0000-0000-000000000000'")
 	return nodes, s.wrapError(err)
 }

@@ -49,6 +49,7 @@ const (
 	insertMinute = "INSERT INTO minutes(minute, node, level, event, records, lost) VALUES(?,?,?,?,?,?) " +
 		"ON CONFLICT DO UPDATE SET records = records + excluded.records, lost = lost + excluded.lost"
 	insertArrivals = "INSERT INTO arrivals(hour, node, records) VALUES(?,?,?) ON CONFLICT DO UPDATE SET records = records + excluded.records"
+	updateLast     = "UPDATE sources SET last = max(last, ?) WHERE id = ?"
 )
 
 func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
@@ -217,7 +218,7 @@ func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
 		}
 	}
 	for source, seq := range t.Last {
-		if err := w.exec(ctx, "UPDATE sources SET last = max(last, ?) WHERE id = ?", seq, source); err != nil {
+		if err := w.exec(ctx, updateLast, seq, source); err != nil {
 			return err
 		}
 	}

@@ -26,6 +26,7 @@ func (s *Store) reopenMoved(ctx context.Context) error {
 	// The latest commits are in the WAL file, which SQLite finds by path. They must be checkpointed
 	// before another database takes that path.
 	if s.w.db != nil {
+		s.inherited, _ = s.w.positions(ctx) // The file may have been moved away because it is damaged.
 		s.freeReserve()
 		var busy, pages, done int
 		err := s.read.Close()
@@ -45,13 +46,29 @@ func (s *Store) reopenMoved(ctx context.Context) error {
 	o := s.opt
 	o.Existing = false
 	w, err := newWriter(ctx, s.path, o)
-	if err == nil {
-		s.w = w
+	if err != nil {
+		return err
 	}
-	return err
+	s.w = w
+	if err := writeTx(ctx, w.conn, func() error { return w.addPositions(ctx, s.inherited) }); err != nil {
+		s.opt.Logger.Warn("the new log does not continue the moved one, so a restart may repeat records", "err", s.wrapError(err))
+	}
+	s.inherited = nil
+	return nil
 }
 
-var errBusyReader = errors.New("another program is reading the moved file")
+// finishMove lets Close handle a move that no write has detected, which would leave the moved file without its latest
+// commits. The caller must hold mu.
+func (s *Store) finishMove() {
+	if s.w == nil || s.opt.Existing || !s.w.moved() {
+		return
+	}
+	if err := s.reopenMoved(context.Background()); err != nil {
+		s.opt.Logger.Warn("the log was moved, and a new one cannot be started", "file", s.path, "err", err)
+	}
+}
+
+var errBusyReader = fmt.Errorf("%w: it is reading the moved file", store.ErrBusy)
 
 // setAside preserves the WAL file of a database that was moved away from path and whose writer was
 // then killed. SQLite would delete it when creating a new database there. The database's new

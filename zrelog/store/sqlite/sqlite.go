@@ -53,9 +53,10 @@ type Store struct {
 	wasFull atomic.Bool // the disk was full since Prune last removed records
 
 	mu         sync.Mutex
-	w          *writer // guarded by mu; nil if the file may only be read
-	reserved   int64   // bytes in the reserve; guarded by mu
-	pruneSpace int64   // bytes that Prune needs; guarded by mu
+	w          *writer    // guarded by mu; nil if the file may only be read
+	inherited  []position // kept until a moved file has a successor; guarded by mu
+	reserved   int64      // bytes in the reserve; guarded by mu
+	pruneSpace int64      // bytes that Prune needs; guarded by mu
 
 	// reading is read-locked by each query, and write-locked while the file is replaced. Lock
 	// order: mu, reading.
@@ -171,6 +172,7 @@ func (s *Store) Close() error {
 	defer s.mu.Unlock()
 	var err error
 	if s.read != nil {
+		s.finishMove()
 		err = s.read.Close()
 	}
 	if s.w != nil {

@@ -132,6 +132,13 @@ func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, e
 func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
-	nodes, err := tables.Nodes(ctx, reader{s.read}, "zeroblob(16)")
+	condition := "uuid <> zeroblob(16)"
+	switch has, err := hasLifetimes(ctx, s.read); {
+	case err != nil:
+		return nil, s.wrapError(err)
+	case has:
+		condition += " AND NOT (" + hasOnlyPosition + ")"
+	}
+	nodes, err := tables.Nodes(ctx, reader{s.read}, condition)
 	return nodes, s.wrapError(err)
 }

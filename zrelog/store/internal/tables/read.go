@@ -50,10 +50,10 @@ func Groups(ctx context.Context, db Reader, names []string, byName string) (foun
 	return found, nil
 }
 
-// Nodes returns all nodes except the one with the zero ID. zero is the SQL literal for that ID.
-func Nodes(ctx context.Context, db Reader, zero string) ([]store.Node, error) {
+// Nodes returns the nodes that meet an SQL condition, which must exclude the zero ID.
+func Nodes(ctx context.Context, db Reader, condition string) ([]store.Node, error) {
 	return Collect(ctx, db, func(n *store.Node) []any { return []any{db.ID(&n.ID), &n.Name, &n.Reporter} },
-		"SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n WHERE uuid <> "+zero+" ORDER BY uuid")
+		"SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n WHERE "+condition+" ORDER BY uuid")
 }
 
 // NewStats returns the statistics of an empty store.

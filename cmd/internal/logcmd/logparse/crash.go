@@ -8,7 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-const jvmCrash = "# A fatal error has been detected by the Java Runtime Environment"
+const (
+	jvmCrash = "# A fatal error has been detected by the Java Runtime Environment"
+	// monoCrash is a line of its own in Mono. The .NET Framework continues it with the exception.
+	monoCrash = "Unhandled Exception:"
+)
 
 var (
 	rustCrash = pattern(`^(thread '.*' (\(\d+\) )?(panicked at |has overflowed its stack)|memory allocation of \d+ bytes failed$)`)
@@ -23,10 +27,10 @@ var (
 		`Exception in thread "`, jvmCrash,
 		"Fatal Python error: ",
 		"terminate called ", "libc++abi: terminating", // C++
-		"Unhandled exception. ", // .NET
+		"Unhandled exception. ", "Fatal error. System.", monoCrash, // .NET
 	}
 	// certainFrame is stricter than the patterns that join lines, which also accept prose such as "  at 10:00".
-	certainFrame = pattern(`^\s+at [^\s(]+\.[^\s(]+\(.*\)` + // Java
+	certainFrame = pattern(`^\s+at [^\s(]+\.[^\s(]+\(.*\)` + // Java and .NET
 		`|^\s+at .*[a-z\]>]:\d+:\d+\)?( \{)?$` + // Node.js and Rust
 		`|^[\s|]+File ".*", line \d` + // Python
 		`|^\t.*\.(go|s):\d+( \+0x|$)`)

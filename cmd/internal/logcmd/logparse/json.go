@@ -13,6 +13,7 @@ const maxNesting = 1000
 // jsonFields decodes a line that is one JSON object. If it is not, jsonFields returns the fields before the error.
 // Unlike json.Unmarshal, it keeps duplicate keys and their order.
 func jsonFields(line string) (all fields, ok bool) {
+	line = quoteNonFinite(line)
 	dec := json.NewDecoder(strings.NewReader(line))
 	dec.UseNumber()
 	if !skipDelimiter(dec, '{') {
@@ -20,6 +21,22 @@ func jsonFields(line string) (all fields, ok bool) {
 	}
 	all, ok = jsonObject(dec, maxNesting)
 	return all, ok && strings.TrimSpace(line[dec.InputOffset():]) == ""
+}
+
+// stringOrNonFinite matches a JSON string, even a truncated one, or a number that JSON lacks.
+var stringOrNonFinite = pattern(`"(?:[^"\\]|\\.)*"?|NaN|-?Infinity`)
+
+// quoteNonFinite turns NaN and the infinities into strings. Python's json module writes them without quotes.
+func quoteNonFinite(line string) string {
+	if !strings.Contains(line, "NaN") && !strings.Contains(line, "Infinity") {
+		return line
+	}
+	return stringOrNonFinite().ReplaceAllStringFunc(line, func(token string) string {
+		if token[0] == '"' {
+			return token
+		}
+		return `"` + token + `"`
+	})
 }
 
 func skipDelimiter(dec *json.Decoder, want json.Delim) bool {

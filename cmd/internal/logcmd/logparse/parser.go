@@ -22,7 +22,8 @@ const (
 // A Record is a line, together with the lines that continue it.
 type Record struct {
 	Time time.Time // when its first line was read
-	// Stamp is the time that the line states, unless that is after Time. It is zero without Parser.ReadsStamps.
+	// Stamp is the time that the line states, unless that is after Time. A line that states none gets that of the
+	// line before it, if it was read soon after. Stamp is zero without Parser.ReadsStamps.
 	Stamp time.Time
 	Level zrelog.Level
 	// Text exceeds zrelog.MaxText only at the end of a line longer than MaxLine, so that a reporter marks it as cut.
@@ -38,6 +39,7 @@ type Parser struct {
 	Emit  func(Record)   // receives the records in order
 
 	ReadsStamps bool // see Record.Stamp
+	stamps      stampChain
 
 	// The latest record. It is remembered after its release, so that late continuation lines get its level.
 	latest Record
@@ -87,6 +89,10 @@ func (p *Parser) Add(line string, now time.Time) {
 // HeldSince returns when the oldest line that has not been emitted was read, or false if there is none.
 func (p *Parser) HeldSince() (time.Time, bool) { return p.latest.Time, p.isHeld }
 
+// NotePause tells the parser that the input could not be read for a time, which therefore does not separate its
+// lines. Emit may call it.
+func (p *Parser) NotePause(d time.Duration) { p.stamps.postpone(d) }
+
 // Release emits all lines that are held.
 func (p *Parser) Release() {
 	p.decide(false)
@@ -105,9 +111,7 @@ func (p *Parser) parse(line string, now time.Time) (part, bool) {
 		}
 		e = p.unpack(&next)
 	}
-	if next.Stamp.After(now) {
-		next.Stamp = time.Time{}
-	}
+	next.Stamp = p.stamps.next(next.Stamp, now)
 	next.isStructured = e.stream == ""
 	shown := usertext.WithoutEscapes(next.Text[:min(len(next.Text), zrelog.MaxText)])
 	next.shown = strings.TrimRight(shown, " ")
@@ -215,9 +219,6 @@ func (p *Parser) join(next *part) {
 		return
 	}
 	next.Level = p.latest.Level
-	if p.isHeld && next.Stamp.IsZero() { // The parts of a long record stay together.
-		next.Stamp = p.latest.Stamp
-	}
 	p.hold(next)
 }
 

@@ -15,6 +15,43 @@ var zonedLayouts = []string{
 	"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 Z0700", "2006-01-02 15:04:05 -0700 MST",
 }
 
+const (
+	// maxStampGap is how long after a line the next one may be read to inherit its stamp.
+	maxStampGap = time.Second
+	// maxStampChain limits the total time for which one stamp is passed on. Otherwise, a program that states the
+	// time once and then keeps printing plain text would have all of its lines filed under that moment.
+	maxStampChain = 10 * time.Second
+)
+
+// A stampChain passes the stamp of a line on to the following lines that have none.
+type stampChain struct {
+	stamp    time.Time
+	statedAt time.Time // when the line that states it was read
+	lastAt   time.Time // when the latest line was read
+}
+
+// next returns the stamp of a line that was read at now. stated is zero if the line has no time.
+func (c *stampChain) next(stated, now time.Time) time.Time {
+	switch {
+	case stated.After(now):
+		c.stamp = time.Time{}
+	case !stated.IsZero():
+		c.stamp = stated
+		c.statedAt = now
+	case c.stamp.IsZero():
+	case now.Sub(c.lastAt) > maxStampGap, now.Sub(c.statedAt) > maxStampChain:
+		c.stamp = time.Time{}
+	}
+	c.lastAt = now
+	return c.stamp
+}
+
+// postpone treats the earlier lines as if they had been read later.
+func (c *stampChain) postpone(d time.Duration) {
+	c.statedAt = c.statedAt.Add(d)
+	c.lastAt = c.lastAt.Add(d)
+}
+
 // stamp returns the time that the fields state, or the zero time.
 func (all fields) stamp() (at time.Time) {
 	all.index(timeKeys, func(value any) bool {

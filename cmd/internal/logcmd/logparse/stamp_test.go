@@ -2,6 +2,7 @@ package logparse
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,7 +61,7 @@ func TestThePartsOfALongRecordHaveItsStamp(t *testing.T) {
 	for _, r := range got {
 		hours = append(hours, r.Stamp.Hour())
 	}
-	check.Equal(t, "hours", hours, []int{10, 10, 0})
+	check.Equal(t, "hours", hours, []int{10, 10, 10})
 }
 
 func TestTheStreamsOfContainersStayApart(t *testing.T) {
@@ -72,4 +73,36 @@ func TestTheStreamsOfContainersStayApart(t *testing.T) {
 		texts = append(texts, r.Text)
 	}
 	check.Equal(t, "texts", texts, []string{"ERROR first\n joined", " other stream", " other container"})
+}
+
+func TestALineWithoutATimeGetsThatOfTheLineBeforeIt(t *testing.T) {
+	const stated, future, plain = "time=2026-03-01T10:00:00Z msg=a", "time=2026-03-02T11:00:00Z msg=a", "panic: a"
+	for name, c := range map[string]struct {
+		gap   time.Duration
+		lines []string
+		hours []int
+	}{
+		"a crash":      {0, []string{plain, stated, plain, "msg=b", "time=2026-03-01T11:00:00Z msg=c", plain}, []int{0, 10, 10, 10, 11, 11}},
+		"just in time": {time.Second, []string{stated, plain, plain}, []int{10, 10, 10}},
+		"too late":     {time.Second + 1, []string{stated, plain}, []int{10, 0}},
+		"the future":   {0, []string{stated, future, plain}, []int{10, 0, 0}},
+		"endless":      {time.Second, append([]string{stated}, slices.Repeat([]string{plain}, 12)...), append(slices.Repeat([]int{10}, 11), 0, 0)},
+	} {
+		var hours []int
+		p := Parser{ReadsStamps: true, Emit: func(r Record) { hours = append(hours, r.Stamp.Hour()) }}
+		for i, line := range c.lines {
+			p.Add(line, readAt.Add(time.Duration(i)*c.gap))
+		}
+		p.Release()
+		check.Equal(t, name, hours, c.hours)
+	}
+}
+
+func TestPythonsNonFiniteNumbersKeepTheFields(t *testing.T) {
+	got := parseStamped(`{"a": NaN, "b": [Infinity, -Infinity], "msg": "a \"NaN\" \\", "c": NaN, "level": "ERROR", "ts": 1772359200}`)
+	check.Equal(t, "records", got, []Record{{
+		Time: readAt, Stamp: time.Unix(1772359200, 0), Level: zrelog.Error, Text: `a "NaN" \`,
+		Attrs: map[string]any{"a": "NaN", "b": []any{"Infinity", "-Infinity"}, "c": "NaN", "ts": int64(1772359200)},
+	}})
+	check.Equal(t, "only an infinity", parseAll(`{"msg":"a","b":Infinity}`)[0].Text, "a")
 }

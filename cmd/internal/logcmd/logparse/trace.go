@@ -13,7 +13,7 @@ const (
 	inMessage                // the message of an exception or a panic, which may have several lines
 	inPython                 // Python's frames, which the exception follows
 	inGo                     // the frames of a goroutine
-	afterTrace               // the frames of Java, Node.js or Rust, or Python's exception
+	afterTrace               // the frames of Java, .NET, Node.js or Rust, or Python's exception
 	inNodeSource             // the location and the line of code with which Node.js begins to report a crash
 	beforeMessage            // the part of a crash report that is always followed by a message
 	inJVMReport              // the JVM's report of its own crash
@@ -30,13 +30,15 @@ const (
 )
 
 const (
-	rustHeader   = "stack backtrace:"
-	phpHeader    = "Stack trace:"
-	nativeHeader = "----- Native stack trace -----" // follows a fatal error of Node.js
+	rustHeader     = "stack backtrace:"
+	phpHeader      = "Stack trace:"
+	nativeHeader   = "----- Native stack trace -----" // follows a fatal error of Node.js
+	innerException = "---> "                          // precedes the cause of an exception of .NET
 )
 
 var (
 	javaException   = pattern(`^([a-z]\w*\.)+[\w$]*(Exception|Error|Throwable)(:|$)`)
+	dotNETException = pattern(`^([A-Z]\w*\.)+[\w+]*Exception(\x60\d\S*)?( \((0x[\dA-F]+|\d+(, 0x[\dA-F]+)?)\))?(:|$)`)
 	javaFrame       = pattern(`^\s+at \S`)
 	pythonException = pattern(`^[A-Za-z_][\w.<>]*[a-z]\w*(: |:?$)`)
 	goroutineHeader = pattern(`^(goroutine \d+ .*\]|runtime stack):$`)
@@ -49,6 +51,8 @@ var (
 	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)
 	// qualifiedName matches a Java class with a message, or a Go function as zap prints it.
 	qualifiedName = pattern(`^[a-z][\w/-]*\.[^\s:]+(: |$)`)
+	// bareException matches an exception of .NET whose class is in no namespace.
+	bareException = pattern(`^[A-Z][\w+]*Exception: `)
 )
 
 // relationOf returns the relation of a line to a record in state s.
@@ -56,7 +60,7 @@ func (s traceState) relationOf(line string) relation {
 	switch {
 	case isIndented(line), isPythonChain(line), isRubyFrame(line), strings.HasPrefix(line, "Caused by: "):
 		return continues
-	case s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line):
+	case s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line), isDotNETMarker(line):
 		return continues
 	case s == afterTrace && (line == "}" || strings.HasPrefix(line, "Emitted 'error' event")):
 		return continues
@@ -77,9 +81,11 @@ func (s traceState) relationOf(line string) relation {
 		return opens
 	case s == afterTrace, isCrash(line), strings.HasPrefix(line, "Exception in thread "), isNodeLocation(line):
 		return unrelated
-	case isPythonHeader(line), isJavaException(line):
+	case isPythonHeader(line), isException(line):
 		return opens
 	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, qualifiedName().MatchString(line):
+		return undecided
+	case strings.Contains(line, "Exception: ") && bareException().MatchString(line):
 		return undecided
 	}
 	return unrelated
@@ -98,13 +104,17 @@ func (s traceState) after(line string) traceState {
 		return outsideTrace
 	case isGoroutineHeader(line), isIndented(line) && goLocation().MatchString(line):
 		return inGo
+	case line == monoCrash:
+		return beforeMessage
 	case s.showsNodeCrash(line), slices.Contains(goSignals, line), strings.HasSuffix(line, ":") && rustCrash().MatchString(line):
 		return beforeMessage
 	case s == outsideTrace && isNodeLocation(line):
 		return inNodeSource
 	case strings.HasPrefix(line, jvmCrash):
 		return inJVMReport
-	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), isJavaException(line):
+	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), isException(line):
+		return inMessage
+	case strings.HasPrefix(strings.TrimLeft(line, " "), innerException):
 		return inMessage
 	}
 	return s
@@ -115,10 +125,17 @@ func isIndented(line string) bool {
 	return hasAnyPrefix(line, " ", "\t") && !hasAnyPrefix(line, " INFO ", " WARN ")
 }
 
-func isJavaException(line string) bool {
-	name, _, _ := strings.Cut(line, ":")
-	isCandidate := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error") || strings.HasSuffix(name, "Throwable")
-	return isCandidate && javaException().MatchString(line)
+// isException reports whether line begins with the qualified class of an exception of Java or .NET.
+func isException(line string) bool {
+	name, _, _ := strings.Cut(line, " ")
+	name, _, _ = strings.Cut(name, ":")
+	isCandidate := strings.Contains(name, "Exception") || strings.HasSuffix(name, "Error") || strings.HasSuffix(name, "Throwable")
+	return isCandidate && (javaException().MatchString(line) || dotNETException().MatchString(line))
+}
+
+// isDotNETMarker recognizes the lines without indentation that .NET prints between the parts of a stack trace.
+func isDotNETMarker(line string) bool {
+	return hasAnyPrefix(line, "--- End of stack trace from previous location", "--- End of inner exception stack trace", innerException+"(Inner Exception #")
 }
 
 // isRubyFrame recognizes the frames that Ruby's Logger prints. Those of a crash are indented.

@@ -57,7 +57,7 @@ func TestALineFromBeforeTheRunIsMarkedAsReplayed(t *testing.T) {
 	r := &Reporter{on: true, ring: newRing(firstFrames, DefaultBytes), attached: time.Now()}
 	r.SetLevel(Info)
 	for age, want := range map[time.Duration]bool{0: false, time.Second: true} {
-		seq, _ := r.logAt(r.attached.Add(-age), uint8(Info), "line", nil)
+		seq, _, _ := r.logAt(r.attached.Add(-age), uint8(Info), "line", nil)
 		check.Equal(t, "replayed", parse(t, *r.ring.at(seq)).Replayed, want)
 	}
 }

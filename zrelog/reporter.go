@@ -149,19 +149,19 @@ func (r *Reporter) SetMessages(on bool) {
 	r.observeMessages()
 }
 
-// Log reports an application log line. It does not block. Values in attrs of types that
-// Record.Attrs does not support are converted. The caller must not modify attrs or its values
-// afterwards.
+// Log reports an application log line. It does not block: unlike [Reporter.Handler], it sends even an
+// error in the background. Values in attrs of types that Record.Attrs does not support are converted.
+// The caller must not modify attrs or its values afterwards.
 func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 	r.report(&Record{Time: r.now(), Level: level, Text: text, Attrs: attrs})
 }
 
 // logAt implements hooks.Reporter.LogAt.
-func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int) {
+func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int, isCut bool) {
 	rec := Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs}
 	rec.Replayed = at.Before(r.attached) // Readers can then tell an old line from a clock that was set back.
 	bytes = r.report(&rec)
-	return rec.Seq, bytes
+	return rec.Seq, bytes, rec.Cut
 }
 
 // Stats returns the counters and the current state.

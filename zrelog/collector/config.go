@@ -19,7 +19,8 @@ type Sink interface {
 	// Append atomically stores one or more records, given in order of arrival. If it returns nil, the
 	// records must be durable. If it returns an error, it must have stored none of them, and it is
 	// called again with the same records. Calls are never concurrent. Append may retain the records, but
-	// not the slice. ctx is canceled when Close stops waiting.
+	// not the slice. ctx is canceled when Close stops waiting. Reporters are told that the Collector cannot
+	// store, unless the error matches store.ErrBusy.
 	Append(ctx context.Context, records []zrelog.Record) error
 }
 

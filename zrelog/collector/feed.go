@@ -1,11 +1,13 @@
 package collector
 
 import (
+	"errors"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // sinkBackoff is the delay after a Sink error.
@@ -45,7 +47,9 @@ func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 		if crash := c.sinking.Run(func() { err = c.cfg.Sink.Append(c.ctx, batch) }); crash != nil {
 			err = crash
 		}
-		c.acks.appended(len(batch), err)
+		if !errors.Is(err, store.ErrBusy) { // A lock ends without anyone's help, so reporters should keep waiting.
+			c.acks.appended(len(batch), err)
+		}
 		if err == nil {
 			c.counts.stored.Add(uint64(len(batch)))
 			return true

@@ -19,7 +19,7 @@ const byteOrderMark = "\ufeff"
 // begins with a byte-order mark is converted to UTF-8, and any other is passed on as bytes. A line longer than limit
 // bytes is truncated, with isWhole set to false. see must not retain the slice.
 func EachLine(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
-	text := bufio.NewReader(decoded(bufio.NewReader(r)))
+	text := bufio.NewReader(Decoded(r))
 	var line []byte
 	for {
 		var err error
@@ -68,9 +68,10 @@ func appendText(line, text []byte, keep int) []byte {
 	return line[:min(len(line), keep)]
 }
 
-// decoded decodes r according to its byte-order mark. The decoder waits for three bytes, so it is not used if the
-// first line ends before that.
-func decoded(r *bufio.Reader) io.Reader {
+// Decoded decodes input according to its byte-order mark, and blocks until that is known. The decoder waits for
+// three bytes, so it is not used if the first line ends before that.
+func Decoded(input io.Reader) io.Reader {
+	r := bufio.NewReader(input)
 	for n := 1; n < len(byteOrderMark); n++ {
 		if start, err := r.Peek(n); err != nil || bytes.ContainsAny(start, "\r\n") {
 			return r

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -214,4 +215,24 @@ func TestASteadyWriterPollsOnlyAfterACommit(t *testing.T) {
 		check.NoError(t, <-result)
 		check.Equal(t, "wait for the last commit", time.Since(ended).Truncate(50*time.Millisecond), 0)
 	})
+}
+
+// lockedSink is a database that another program has locked until a time.
+type lockedSink struct{ until time.Time }
+
+func (s lockedSink) Append(context.Context, []zrelog.Record) error {
+	if time.Now().Before(s.until) {
+		return fmt.Errorf("mesh.db: %w", store.ErrBusy)
+	}
+	return nil
+}
+
+func TestAScriptWaitsForALockedDatabase(t *testing.T) {
+	for lock, want := range map[time.Duration]string{50 * time.Second: "<nil>", 2 * time.Minute: "may still store the lines"} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			lan.Host("locked", collectInto(lockedSink{time.Now().Add(lock)}, nil))
+			_, result := runWriter(lan, 3*time.Second, func(ctx context.Context, w *writer) error { return w.send(ctx, "line") })
+			wantText(t, fmt.Sprint(<-result), want)
+		})
+	}
 }

@@ -33,7 +33,7 @@ func NewCommand() *cobra.Command {
 		Short: "Send a log line to the collectors",
 		Long: `Send a log line to the mesh's collectors and exit. The words of TEXT are joined
 by spaces. With "-", each line of standard input is sent as it arrives. Lines
-are truncated to 24 KiB.
+are truncated to 24 KiB, with a warning.
 
 With --parse, each line keeps the level that it states, and --level applies to
 the others. The fields of journald's JSON, other JSON and logfmt become
@@ -42,7 +42,8 @@ text beyond 24 KiB continues in a new record.
 
 With --original-time, a record gets the stamp of its journal entry or Docker
 line, or its JSON or logfmt time, which must have a zone or be a Unix time.
-Other lines, and those from the future, get the time at which they were read.
+A line without one gets the time of the line before it, if it follows within a
+second. Others, and those from the future, get the time at which they were read.
 
 The command succeeds if at least one collector has committed the lines, and
 warns about the others. It fails if no collector appears within --wait. While
@@ -54,9 +55,9 @@ During an outage, the command keeps reading into a buffer of 4 MiB. A full
 buffer applies backpressure. Only then, or at the end of the input, does it give
 up: after --wait, but not before a collector has made no progress for a minute,
 or for 10 seconds if it is unreachable. It then reports how many lines it sent.
-For TEXT, it waits at most --wait for a collector that cannot store. While a
-collector is storing, a "log tail" that blocks the input for 10 seconds is
-skipped until it has caught up.
+For TEXT, it waits at most --wait for a collector that cannot store, unless its
+database is only locked. While a collector is storing, a "log tail" that blocks
+the input for 10 seconds is skipped until it has caught up.
 
 Connected collectors get the lines first. The command waits up to 10 seconds for
 nodes that are still connecting, and names those that do not answer.

@@ -37,6 +37,7 @@ type writer struct {
 
 	total     int           // lines that were written
 	isRefused bool          // the reporter has refused a line
+	hasCut    bool          // the user was warned about a truncated line
 	ended     chan struct{} // closed when the delivery has ended
 }
 
@@ -96,7 +97,9 @@ func (w *writer) checkStored() error {
 // deliverInput delivers the lines that read takes from r, until EOF or a signal, which is an error in the middle
 // of a file. An error says how many units were sent.
 func (w *writer) deliverInput(ctx context.Context, r io.Reader, unit string, read func(io.Reader) error) error {
-	err := w.deliver(ctx, graceOf(r), func(reading context.Context) error { return read(lifecycle.InterruptibleInput(reading, r)) })
+	err := w.deliver(ctx, graceOf(r), func(reading context.Context) error {
+		return read(withoutHoles(lifecycle.InterruptibleInput(reading, r)))
+	})
 	if err != nil && !errors.Is(err, errNotStored) {
 		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
 			err, console.Count(w.buffer.delivered, unit), w.total-w.buffer.delivered)
@@ -144,10 +147,14 @@ func (w *writer) write(at time.Time, level zrelog.Level, text string, attrs map[
 		hooks.Of(w.reporter).Reserve(maxKept)
 	}
 	w.total++
-	seq, bytes := hooks.Of(w.reporter).LogAt(at, uint8(level), text, attrs)
+	seq, bytes, isCut := hooks.Of(w.reporter).LogAt(at, uint8(level), text, attrs)
 	if seq == 0 {
 		w.isRefused = true
 		return false
+	}
+	if isCut && !w.hasCut {
+		w.hasCut = true
+		w.warnf("a line is too long, and was truncated; its record is marked as cut, and so are any further ones")
 	}
 	w.buffer.add(seq, bytes)
 	for {

@@ -5,11 +5,11 @@ import (
 	"context"
 	"io"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 type parsingWriter struct {
 	out *writer
 
-	mu          sync.Mutex // gives the input and the timer turns at the rest, and at out
+	mu          virtual.Mutex // gives the input and the timer turns at the rest, and at out
 	parser      logparse.Parser
 	timer       *time.Timer // nil while no record is held
 	resumedAt   time.Time   // when backpressure last ended
@@ -91,7 +91,9 @@ func (w *parsingWriter) write(r logparse.Record) {
 		w.hasOldLines = true
 		w.out.warnf("some lines are more than a day old: they keep their time, but searches find them under the time of their arrival")
 	}
+	began := time.Now()
 	if hasWaited := w.out.write(at, r.Level, r.Text, r.Attrs); hasWaited {
 		w.resumedAt = time.Now()
+		w.parser.NotePause(w.resumedAt.Sub(began))
 	}
 }

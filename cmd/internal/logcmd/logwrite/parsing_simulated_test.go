@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -114,4 +117,57 @@ func TestParsingFailsWithoutACollectorWhileTheInputIsOpen(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLongLinesAndHoles(t *testing.T) {
+	hole := strings.Repeat("\x00", 2*logparse.MaxLine)
+	for _, c := range []struct {
+		parses   bool
+		input    string
+		warnings int
+	}{
+		{false, hole, 0},
+		{true, hole, 0},
+		{false, strings.Repeat("x", zrelog.MaxText) + "\n", 0},
+		{false, strings.Repeat(strings.Repeat("x", zrelog.MaxText+1)+"\n", 2), 1},
+		{true, strings.Repeat("x", 2*zrelog.MaxText) + "\n", 0},
+		{true, strings.Repeat("x", logparse.MaxLine+1) + "\n", 1},
+	} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			sink := addLineSink(lan)
+			var stderr hosttest.Buffer
+			_, result := runWriter(lan, time.Minute, func(ctx context.Context, w *writer) error {
+				w.stderr = &stderr
+				if c.parses {
+					return newParsingWriter(w).copy(ctx, strings.NewReader(c.input+"last"))
+				}
+				return w.copy(ctx, strings.NewReader(c.input+"last"))
+			})
+			check.NoError(t, <-result)
+			for len(sink) > 1 {
+				<-sink
+			}
+			check.Equal(t, "the last line", (<-sink).Text, "last")
+			check.Equal(t, "warnings", strings.Count(stderr.String(), "truncated"), c.warnings)
+		})
+	}
+}
+
+func TestBackpressureDoesNotSeparateLinesFromTheirTime(t *testing.T) {
+	long.Only(t)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		stamp := time.Now().Add(-time.Hour)
+		input := "time=" + stamp.Format(time.RFC3339Nano) + " msg=first\n" + strings.Repeat(strings.Repeat("x", 20_000)+"\n", maxUnsent/20_000+9)
+		_, result := runWriter(lan, time.Minute, func(ctx context.Context, w *writer) error {
+			w.usesOriginalTime = true
+			return newParsingWriter(w).copy(ctx, strings.NewReader(input))
+		})
+		time.Sleep(30 * time.Second)
+		sink := addLineSink(lan)
+		check.NoError(t, <-result)
+		check.Equal(t, "records", len(sink), strings.Count(input, "\n"))
+		for len(sink) > 0 {
+			check.Equal(t, "time", (<-sink).Time, stamp.UnixNano())
+		}
+	})
 }

@@ -37,8 +37,12 @@ func (r *recipient) isStoring() bool { return !r.IsTail && !r.IsFailing }
 
 // timeoutError describes a recipient that has timed out.
 func (r *recipient) timeoutError() error {
-	if r.IsFailing {
+	switch {
+	case r.IsFailing:
 		return fmt.Errorf("%s has not stored the lines: check its disk space and database", r.name)
+	case r.SendsAcks && r.isResponsive && r.Arrived >= r.due:
+		const form = "%s has accepted no records for %v, but may still store the lines: check whether its database is locked"
+		return fmt.Errorf(form, r.name, r.idle.Round(time.Second))
 	}
 	return stalledError(r.name, r.idle)
 }

@@ -20,6 +20,11 @@ import (
 //
 // Groups become nested maps in Record.Attrs. If a group has two attributes with the same name, the last
 // one wins. Values other than nil, booleans and numbers are converted to strings, even slices and maps.
+//
+// An error is written to the sockets of the connected collectors before Handle returns, together with the
+// lines before it, so it arrives even if os.Exit follows. Collectors that cannot keep up delay the program
+// by at most 50 ms per second, and never delay a Handle function or Observer of a node. Other lines are
+// sent in the background. Call [Reporter.Close] to wait for those, or for a collector to connect.
 func (r *Reporter) Handler(opts *slog.HandlerOptions) slog.Handler {
 	h := &handler{reporter: r}
 	if opts != nil {
@@ -82,7 +87,7 @@ func (h *handler) with(s scope) *handler {
 	return &handler{reporter: h.reporter, opts: h.opts, scopes: append(slices.Clip(h.scopes), s)}
 }
 
-// Handle implements slog.Handler. It never fails or blocks.
+// Handle implements slog.Handler. It never fails.
 func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	d := drafts.Get().(*pendingRecord)
 	defer d.recycle(h.reporter.opt.Tap != nil)
@@ -116,7 +121,9 @@ func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	if len(root) > 0 {
 		rec.Attrs = root
 	}
-	h.reporter.report(rec)
+	if isReported := h.reporter.report(rec) > 0; isReported && rec.Level == Error {
+		h.reporter.sendNow(rec.Seq)
+	}
 	return nil
 }
 

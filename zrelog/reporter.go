@@ -17,7 +17,7 @@ import (
 
 // Reporter sends a node's log to the collectors on its mesh. It discovers them by their X-ZRELOG header,
 // and connects to each as a ZeroMQ PUB socket. Create one with [Attach]. It is safe for concurrent use,
-// and no method except Close waits for a collector.
+// and only Close and an error passed to [Reporter.Handler] wait for a collector.
 //
 // The newest records are kept in a ring buffer of limited size. Each collector receives them at its own
 // pace, including those from before it subscribed. A collector that falls behind misses the oldest
@@ -43,6 +43,7 @@ type Reporter struct {
 	endFlush context.CancelFunc
 	cutShort atomic.Bool // records were dropped for that reason
 	confirms atomic.Bool // somebody waits for records to arrive: see progress
+	stalls   stalls
 
 	isHurried atomic.Bool   // see hooks.Reporter.Hurry
 	changed   chan struct{} // see hooks.Reporter.Changed

@@ -45,6 +45,9 @@ func callbackDepth() (depth int64) {
 	}
 }
 
+// InAnyCallback reports whether the caller is a callback of any Mutex. It never waits.
+func InAnyCallback() bool { return callbackDepth() > 0 }
+
 // InCallback reports whether the caller is a callback that must not wait for m: it runs under m, or
 // the callback that does is deadlocked or blocked. The caller therefore cannot assume that it holds m.
 func (m *Mutex) InCallback() bool {

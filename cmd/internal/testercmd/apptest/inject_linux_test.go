@@ -99,8 +99,12 @@ func TestInjectedFaultsEndWithTheTest(t *testing.T) {
 }
 
 func TestARecordedPlanIsNotInjectedTwice(t *testing.T) {
-	cfg := Config{Workload: injectCommand + "1s freeze host-1 && echo interrupt"}
-	r, lines := runScript(t, withPlan(t, cfg, "hosts 1\ninject off\n0s 1h freeze host-1"), "sleep 3600")
+	const awaitFreeze = "until grep -q '^State:.T' /proc/$(cat host-1/pid)/status; do sleep 0.05; done"
+	cfg := Config{
+		Ready: "test -s host-1/pid", ReadyTimeout: time.Minute,
+		Workload: injectCommand + "1s freeze host-1 && " + awaitFreeze + " && echo interrupt",
+	}
+	r, lines := runScript(t, withPlan(t, cfg, "hosts 1\ninject off\n0s 1h freeze host-1"), "sleep 3600 & echo $$ >pid; wait")
 	wantVerdict(t, r, "not complete", "interrupted")
 	if !strings.Contains(lines, "not injecting freeze host-1") || len(r.Record.Faults) != 1 || !r.Record.IgnoreInject {
 		t.Errorf("the record is\n%v", r.Record)

@@ -63,7 +63,11 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 // delivered. A local modification therefore does not cause a retransfer, unless Options.Overwrite is
 // set.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
-	arriving := b.incoming.versions() // read first, so that a version that completes meanwhile is in one of the two lists
+	// These are read in the order in which a version passes through them, so that it is in one of the lists.
+	arriving := b.rights.c.departures.pending()
+	for name, next := range b.incoming.versions() {
+		addVersion(arriving, name, next)
+	}
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
 		st.Entries = nil // the transfers then fail, which informs both ends

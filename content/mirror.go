@@ -133,6 +133,7 @@ func (c *Content) forgetAbsent(senders *sync.Map) {
 
 func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {
 	return func(yield func(mirror.Copy, error) bool) {
+		t.rights.c.departures.await(ctx, t.prefix)
 		store := hooks.Of(t.Store)
 		limit := store.Limit(t.top)
 		arriving := t.incoming.versions()

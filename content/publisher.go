@@ -110,7 +110,9 @@ func (c *Content) disconnect(ctx context.Context, id publisherID) {
 	if s.client == nil {
 		return
 	}
+	closed := c.departures.add(s.client)
 	c.working.Go(func() {
+		defer closed()
 		if err := s.client.Close(ctx); err != nil {
 			c.log.Warn("timed out closing the FILEMQ client", "peer", id.peer, "error", err)
 		}

@@ -3,6 +3,7 @@ package filemq
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -27,10 +28,11 @@ type inboxWriter struct {
 
 	// Guarded by c.mu.
 	queue      []engine.Keep
-	bytesLeft  int64  // bytes that wait to be written
-	lastTicket uint64 // ticket of the last Keep added
-	doneTicket uint64 // ticket of the last Keep done
-	running    bool   // a goroutine performs them
+	todo       []engine.Keep // taken from queue; the first ones are being performed
+	bytesLeft  int64         // bytes that wait to be written
+	lastTicket uint64        // ticket of the last Keep added
+	doneTicket uint64        // ticket of the last Keep done
+	running    bool          // a goroutine performs them
 	commits    []commit
 	small      int64 // bytes of small files that are being committed
 	fetches    []*fetch
@@ -43,6 +45,7 @@ type commit struct {
 	serial uint64
 	sub    int
 	path   string
+	digest SHA256
 }
 
 func (k *inboxWriter) init(c *Client) {
@@ -73,6 +76,29 @@ func (k *inboxWriter) activeCommits() (serials []uint64) {
 	return serials
 }
 
+// pending implements hooks.FileClient.Pending.
+func (c *Client) pending() map[string][32]byte {
+	all := map[string][32]byte{}
+	add := func(sub int, name string, digest SHA256) {
+		path := engine.Join(c.paths[sub], name)
+		if other, isKnown := all[path]; isKnown && other != digest {
+			digest = SHA256{}
+		}
+		all[path] = digest
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, op := range slices.Concat(c.writer.todo, c.writer.queue) {
+		if op.Entry.Path != "" {
+			add(op.Sub, op.Entry.Path, op.Entry.SHA256)
+		}
+	}
+	for _, running := range c.writer.commits {
+		add(running.sub, running.path, running.digest)
+	}
+	return all
+}
+
 // write returns once this or another goroutine has performed all queued keeps. It must wait, because
 // their data is in the caller's buffers.
 func (c *Client) write() {
@@ -88,18 +114,19 @@ func (c *Client) write() {
 	}
 	k.running = true
 	for k.stored(); len(k.queue) > 0; k.stored() {
-		todo := k.queue
+		k.todo = k.queue
 		k.queue = nil
-		for len(todo) > 0 {
-			n := k.deleteLeading(todo)
+		for len(k.todo) > 0 {
+			n := k.deleteLeading(k.todo)
 			if n == 0 {
 				n = 1
-				k.performKeep(&todo[0])
-				k.bytesLeft -= int64(len(todo[0].Data))
+				k.performKeep(&k.todo[0])
+				k.bytesLeft -= int64(len(k.todo[0].Data))
 			}
 			k.doneTicket += uint64(n)
-			todo = todo[n:]
+			k.todo = k.todo[n:]
 		}
+		k.todo = nil // It refers to the data.
 		k.cond.Broadcast()
 	}
 	clear(k.failed) // failures were already reported to the engine
@@ -267,7 +294,7 @@ func (k *inboxWriter) commit(op *engine.Keep, part Partial) {
 	}
 	k.small += small
 	delete(k.partials, op.Serial)
-	k.commits = append(k.commits, commit{op.Serial, op.Sub, op.Entry.Path})
+	k.commits = append(k.commits, commit{op.Serial, op.Sub, op.Entry.Path, op.Entry.SHA256})
 	serial, is := op.Serial, op.Entry
 	k.c.work.Go(func() {
 		e, err := part.Commit(k.c.ctx, is)

@@ -125,6 +125,9 @@ type FileClient struct {
 	// until Notify has received all events. If ctx ends first, it returns the result so far, which is never
 	// Pending. Call it once, after Subscribe. limit is that of idlewatch.Watch.Limit, or 0.
 	AwaitIdle func(ctx context.Context, idle, limit time.Duration) idlewatch.Result
+	// Pending returns the changes that have arrived, but that the inboxes have not finished: for each virtual path, the
+	// SHA-256 of its next version. That is zero for a deletion, and if there are several.
+	Pending func() map[string][32]byte
 }
 
 // FileServer contains the hooks of a filemq.Server.

@@ -220,20 +220,33 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 	return nil
 }
 
+// isPublished reports whether the source's store offers a file. If its copy were removed, and the file returned
+// before the store has published its deletion, nothing would send it again.
+func (c *trackedCopy) isPublished(name string) (isPublished bool) {
+	if src := c.src.Load(); src != nil { // Otherwise, the client has yet to list the copies.
+		_, isPublished = hooks.Of(src).Indexed(name)
+	}
+	return isPublished
+}
+
 // makeWay removes the copies that prevent the creation of name, because they are of the other kind. The
 // source does not report their deletion if it has lost its journal, or has none. Only another attempt
 // shows whether the name is free, because a concurrent operation may remove the same copies.
-func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
+// isEarly means that the source's store has yet to publish the deletion of one.
+func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) (isEarly bool) {
 	o, err := c.rule().Obstacles(name, isDir)
 	isExcluded := func(name string) bool { return c.exclude.Match(name, c.receipts.IsDir(name)) }
 	if err != nil || slices.ContainsFunc(slices.Concat(o.Files, o.Dirs), isExcluded) {
-		return
+		return false
 	}
 	if c.pruner != nil && !c.pruner.mayClear(o.Files) {
-		return
+		return false
 	}
 	if info, err := c.sourceInfo(name); !isDir && err == nil && info.IsDir() {
-		return // The file is outdated, and nothing would create the directory again.
+		return false // The file is outdated, and nothing would create the directory again.
+	}
+	if slices.ContainsFunc(o.Files, c.isPublished) {
+		return true
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
 	_ = c.rule().Clear(ctx, o, release, func(file string) error {
@@ -247,6 +260,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 		}
 		return err
 	})
+	return false
 }
 
 // Create implements filemq.Store.
@@ -257,7 +271,9 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 		if treeentry.IsLink(c.receipts.Get(want.Path).Digest()) && !c.hasLinks { // An earlier run has copied a link.
 			_ = c.rule().Remove(ctx, c.Store, want.Path) // The next attempt shows the result.
 		}
-		c.makeWay(ctx, want.Path, false)
+		if isEarly := c.makeWay(ctx, want.Path, false); isEarly && c.src.Load().Settle(ctx) == nil {
+			c.makeWay(ctx, want.Path, false)
+		}
 		p, err = c.Store.Create(ctx, want)
 	}
 	if err != nil {

@@ -186,7 +186,9 @@ func (c *trackedCopy) mirrorDir(name string) {
 	ctx := context.Background()
 	err = c.SetModes(ctx, e)
 	if errors.Is(err, fs.ErrExist) {
-		c.makeWay(ctx, name, true)
+		if isEarly := c.makeWay(ctx, name, true); isEarly {
+			return // The deletion copies the directory.
+		}
 		err = c.SetModes(ctx, e)
 	}
 	c.warnOnce("cannot copy a directory", name, err)

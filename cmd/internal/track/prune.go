@@ -68,10 +68,7 @@ func (p *pruner) diskOf(name string) string {
 	return p.disks.Of(name)
 }
 
-func (p *pruner) isUnpublished(name string) bool {
-	_, isPublished := hooks.Of(p.dst.src.Load()).Indexed(name)
-	return !isPublished
-}
+func (p *pruner) isUnpublished(name string) bool { return !p.dst.isPublished(name) }
 
 // mayClear reports whether these copies may give way to an entry of the other kind. They must come from this source
 // and from a disk that is still mounted, and that entry must be readable.

@@ -67,16 +67,17 @@ func (c *Content) resume(peers ...zyre.ID) {
 	for _, peer := range peers {
 		clients = append(clients, peer.String())
 	}
-	c.restrict(public, clients...)
-	c.restrict(groups, clients...)
+	c.restrict(public, sendgate.Gate{Only: clients})
+	c.restrict(groups, sendgate.Gate{Only: clients})
 }
 
-// restrict applies hooks.ContentOptions.MaySend to a server, which may be nil.
-func (c *Content) restrict(server *filemq.Server, clients ...string) {
+// restrict adds the functions of hooks.ContentOptions to a gate, and applies that to a server, which may be nil.
+func (c *Content) restrict(server *filemq.Server, gate sendgate.Gate) {
 	if opt := hooks.Of(&c.opt); server != nil && opt.MaySend != nil {
-		hooks.Of(server).Restrict(sendgate.Gate{
-			MaySend: gateFunc(opt.MaySend), MaySendModes: gateFunc(opt.MaySendModes), IsCurrent: gateFunc(opt.IsCurrent), Only: clients,
-		})
+		gate.MaySend = gateFunc(opt.MaySend)
+		gate.MaySendModes = gateFunc(opt.MaySendModes)
+		gate.IsCurrent = gateFunc(opt.IsCurrent)
+		hooks.Of(server).Restrict(gate)
 	}
 }
 

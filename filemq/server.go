@@ -91,6 +91,7 @@ func (s *Server) restrict(next sendgate.Gate) {
 		s.server.Gate = next
 		s.step(&engine.Tick{})
 		s.server.Gate.Only = nil
+		s.server.Gate.Repeats = nil
 	}
 }
 

@@ -26,6 +26,7 @@ func (s *Store) setHooks() {
 	h.OpenParts = s.openParts
 	h.DropPart = s.dropIdlePart
 	h.Rescan = s.rescan
+	h.Survey = s.survey
 	h.Status = s.status
 	h.SetModes = s.setModes
 	h.Indexed = s.indexed

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -105,6 +106,21 @@ const allNames = "."
 
 // rescan implements hooks.Store.Rescan.
 func (s *Store) rescan() { s.checkSoon(allNames) }
+
+// survey implements hooks.Store.Survey.
+func (s *Store) survey(ctx context.Context) (entries []hooks.Surveyed[filemq.Entry], revision uint64, err error) {
+	s.rescan()
+	if err := s.Settle(ctx); err != nil {
+		return nil, 0, err
+	}
+	s.index.mu.Lock()
+	defer s.index.mu.Unlock()
+	entries = make([]hooks.Surveyed[filemq.Entry], 0, len(s.index.records))
+	for _, r := range s.index.records {
+		entries = append(entries, hooks.Surveyed[filemq.Entry]{Entry: r.entry, Modes: r.entry.Modes, Revision: uint64(r.rev)})
+	}
+	return entries, uint64(s.index.rev), nil
+}
 
 // status implements hooks.Store.Status.
 func (s *Store) status() hooks.StoreStatus {

@@ -73,7 +73,8 @@ func (s *Server) behind(c *client) bool { return c.queued > 0 || s.hasWork(c) }
 
 // hasWork is like behind, but ignores the queue.
 func (s *Server) hasWork(c *client) bool {
-	if c.greeting || c.listing != nil || c.confirm.pending() {
+	mayRepeat := len(c.repeats) > 0 && !c.isWithheld()
+	if c.greeting || c.listing != nil || c.confirm.pending() || mayRepeat {
 		return true
 	}
 	return c.cur != nil || c.loading || len(c.retries) > 0 || len(c.inPieces) > 0 ||
@@ -119,7 +120,8 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 		only := s.Gate.Only
 		for _, c := range s.clients {
 			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
-			if isMeant && slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld }) {
+			s.queueRepeats(c)
+			if isMeant && (c.isWithheld() || len(c.repeats) > 0) {
 				s.sendMore(now, c, fx)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
@@ -45,6 +46,7 @@ type client struct {
 	loading   bool  // waits for a Loaded
 	digesting Entry // the file whose SHA-1 is being loaded; no Path when loading content
 	retries   []retry
+	repeats   []sendgate.Repeat
 	confirm   confirmation
 	inPieces  map[string]SHA256 // files that it gets in pieces
 }
@@ -174,6 +176,7 @@ func (s *Server) drop(c *client, fx *Effects) {
 	c.subs = nil
 	c.cur = nil
 	c.retries = nil
+	c.repeats = nil
 	c.inPieces = nil
 }
 

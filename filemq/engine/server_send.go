@@ -173,7 +173,7 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 			i++
 		}
 	}
-	return false
+	return s.nextRepeat(now, c, fx)
 }
 
 // advance reads the log up to the next change that the client needs.
@@ -262,13 +262,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	}
 	if e.Deleted {
 		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
-		if neverHadIt || s.tree.options.KeepsCopies {
-			return false
-		}
-		s.send(c, wire.Msg{Kind: wire.CHEEZBURGER, Sequence: c.sequence, Op: wire.Delete, Name: e.Path}, fx)
-		c.sequence++
-		c.emit(Event{Kind: Sent, Path: e.Path, Entry: *e}, fx)
-		return true
+		return !neverHadIt && !isCurrent && s.sendDeletion(c, e, fx)
 	}
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
 	if hasFile || isCurrent {
@@ -296,5 +290,16 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		c.cur.at = held.bytes
 		s.stats.Resumed += uint64(held.bytes)
 	}
+	return true
+}
+
+// sendDeletion reports false if the server sends no deletions.
+func (s *Server) sendDeletion(c *client, e *Entry, fx *Effects) (isSent bool) {
+	if s.tree.options.KeepsCopies {
+		return false
+	}
+	s.send(c, wire.Msg{Kind: wire.CHEEZBURGER, Sequence: c.sequence, Op: wire.Delete, Name: e.Path}, fx)
+	c.sequence++
+	c.emit(Event{Kind: Sent, Path: e.Path, Entry: *e}, fx)
 	return true
 }

@@ -32,6 +32,8 @@ type Store[Entry, Digest any] struct {
 	DropPart func(name string) bool
 	// Rescan makes the store examine all files, so that Settle also covers changes that it has not noticed yet.
 	Rescan func()
+	// Survey calls Rescan and Settle, and then returns all entries, including deletions, in no order.
+	Survey func(context.Context) (entries []Surveyed[Entry], revision uint64, err error)
 	// Status returns how far the store has come in publishing its files.
 	Status func() StoreStatus
 
@@ -106,6 +108,13 @@ type Indexed[Entry any] struct {
 	IsUntouched bool
 	Mode        fs.FileMode
 	Group       int
+}
+
+// Surveyed is a result of Store.Survey.
+type Surveyed[Entry any] struct {
+	Entry    Entry
+	Modes    string // as they are announced, without those of its directories
+	Revision uint64 // of its last change
 }
 
 // Digests are those of a file. SHA1 is zero for a large one.

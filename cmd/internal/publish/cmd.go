@@ -41,7 +41,11 @@ copies, unless you add --mirror. Stopping publish does not withdraw a file.
 
 --mirror implies --archive, and also deletes the copies of files that the
 directories no longer have. It deletes only unmodified copies that this sender
-has mirrored. With --stay, each start is a new publication.
+has mirrored. With --stay, each start is a new publication, and the copies are
+compared with the source every few minutes.
+
+--mirror --check changes nothing. Both ends read every file, and each receiver
+lists what differs. The exit code is 0 only if all copies are identical.
 
 Without a roster, a receiver refuses to replace another sender's file. A mirror
 refuses to delete most of a copy that came from another directory or machine.
@@ -78,6 +82,7 @@ func NewCommand() *cobra.Command {
   zyre publish *.jpg
   zyre publish project --archive --exclude .env
   zyre publish project --mirror --stay  # keep the copies equal to it
+  zyre publish project --mirror --check # list what differs
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # also send later changes
   zyre publish holiday.mp4 --to ann     # waits if she is offline
@@ -90,6 +95,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
 	cmd.Flags().BoolVar(&p.Mirror, "mirror", false, "also delete the copies of files that the directories no longer have; implies --archive")
+	cmd.Flags().BoolVar(&p.Check, "check", false, "with --mirror, only list how each copy differs from the source")
 	cmd.Flags().BoolVar(&p.FollowLinks, "follow-links", false, "send the files to which links lead outside the directory")
 	cmd.Flags().Var(&p.Exclude, "exclude", transfer.ExcludeUsage)
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
@@ -119,7 +125,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	if err != nil {
 		return err
 	}
-	if err := refuseOpenMesh(flags, &opt); err != nil {
+	if err := cmp.Or(checkCheck(&opt), refuseOpenMesh(flags, &opt)); err != nil {
 		return err
 	}
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
@@ -148,12 +154,15 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	switch {
 	case err != nil:
 		return err
+	case opt.To != "" && (opt.Stay || len(opt.Groups) > 0):
+		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
+	case opt.Check:
+		err = flags.WithServices(cmd, job.RunCheck)
+		return cmp.Or(err, job.Omitted())
 	case opt.To == "":
 		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 		})
-	case opt.Stay || len(opt.Groups) > 0:
-		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
 	default:
 		if !sqlitefile.Available {
 			return console.Usagef("--to needs SQLite, which this build does not have: use --expect or --group")
@@ -167,6 +176,20 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 		job.warnOfGrowth()
 	}
 	return cmp.Or(err, job.Omitted())
+}
+
+// checkCheck rejects the flags that make no sense with --check.
+func checkCheck(opt *Options) error {
+	switch {
+	case !opt.Check:
+	case !opt.Mirror:
+		return console.Usagef("--check needs --mirror")
+	case opt.Stay:
+		return console.Usagef("--check compares once, so it cannot be combined with --stay; --mirror --stay compares regularly by itself")
+	case opt.Reinstall:
+		return console.Usagef("--check runs no command, so it cannot be combined with --reinstall")
+	}
+	return nil
 }
 
 func refuseOpenMesh(flags *cli.MeshFlags, opt *Options) error {

@@ -79,7 +79,7 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	opt.Logger = log
 	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
 	if p.Mirror {
-		p.prepareMirror(ctx, d.node)
+		p.prepareMirror(ctx, m)
 		defer p.mirror.close()
 	}
 	d.lines = make(chan func())

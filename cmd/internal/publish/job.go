@@ -41,6 +41,7 @@ type Options struct {
 	ToTimeout   time.Duration       // how long RunTo waits for that receiver; may be forever
 	Archive     bool                // also send hidden files, backups and links
 	Mirror      bool                // also delete the copies that the source lacks; needs Archive
+	Check       bool                // with Mirror, use RunCheck
 	FollowLinks bool                // send the files to which links lead outside the directories
 	Exclude     transfer.Exclusions // applies inside each directory
 	Secrets     secrets.Set         // never published, like all stored secrets
@@ -109,7 +110,7 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		Reinstall: p.Reinstall,
 	}
 	if p.Mirror {
-		p.prepareMirror(ctx, node)
+		p.prepareMirror(ctx, m)
 		defer p.mirror.close()
 		plan.Mirror = p.mirror
 	}
@@ -223,6 +224,9 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 		case ev := <-events:
 			err = p.noteEvent(&state, &ev, out)
 		case <-p.tracker.Refreshed():
+			if p.Mirror {
+				p.mirror.noteChange()
+			}
 			if idleUntil.After(nextScan) { // An idle offer would notice the new version up to a second later.
 				idleUntil = nextScan
 				tick.Reset(publishCheckInterval)

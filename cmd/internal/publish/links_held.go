@@ -55,10 +55,7 @@ func (p *Job) excuseLinks(ctx context.Context, client rollout.One, receivers []z
 
 // skippedLinksFor returns the skipped links in the groups of a peer.
 func (p *Job) skippedLinksFor(peer *zyre.Peer) (files []engine.File) {
-	for _, group := range p.Groups {
-		if group != "" && !slices.Contains(peer.Groups, group) {
-			continue
-		}
+	for _, group := range p.groupsOf(peer) {
 		for _, link := range p.left.links {
 			digest := treeentry.LinkDigest(link.target)
 			files = append(files, engine.File{Group: group, Name: link.name, SHA256: hex.EncodeToString(digest[:])})

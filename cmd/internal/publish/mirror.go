@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // mirroring is the part of a Job that only --mirror uses.
@@ -55,8 +54,9 @@ func (p *Job) useIndex(args []string) {
 }
 
 // prepareMirror sets p.mirror, once the files are listed.
-func (p *Job) prepareMirror(ctx context.Context, node *zyre.Node) {
-	p.mirror = &mirrorRun{job: p, node: node, started: make(chan struct{}), receivers: map[engine.Identity]*mirrorReceiver{}}
+func (p *Job) prepareMirror(ctx context.Context, m *service.Mesh) {
+	p.mirror = &mirrorRun{job: p, mesh: m, node: m.Node(), started: make(chan struct{}), receivers: map[engine.Identity]*mirrorReceiver{}}
+	p.mirror.auditDue = make(chan struct{}, 1)
 	p.mirror.ctx, p.mirror.stop = context.WithCancel(ctx)
 	p.mirror.dirs.Store(new(slices.Clone(p.modes.dirs)))
 	p.watch = sourceWatch{isRecent: true, disks: p.mirror.disks()}

@@ -92,7 +92,7 @@ func (m *mirrorRun) compare(id engine.Identity) comparison {
 
 // compareTrees is one attempt of compare.
 func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
-	groups := slices.DeleteFunc(slices.Clone(m.job.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })
+	groups := m.job.groupsOf(peer)
 	c.failure = notMirrored
 	c.isDeclined = len(groups) == 0
 	if c.isDeclined || !rollout.ConfirmsDirs(peer) {

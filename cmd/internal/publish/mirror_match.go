@@ -144,9 +144,7 @@ func (m *mirrorRun) warnOfUnowned(c *comparison) {
 			}
 			if i := slices.Index(matches, mirror.Identical); i >= 0 {
 				m.unowned.Store(c.name, true)
-				m.mu.Lock()
-				m.warnings = append(m.warnings, c.label+": "+describeUnowned(u.top, originals[i].Name))
-				m.mu.Unlock()
+				m.warn(c.label + ": " + describeUnowned(u.top, originals[i].Name))
 				return
 			}
 			originals = originals[len(matches):]

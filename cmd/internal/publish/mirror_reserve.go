@@ -122,14 +122,14 @@ func (m *mirrorRun) releaseAll(ctx context.Context) {
 // isCopiedAs reports whether sending f would change nothing about c.
 func (f *reservedFile) isCopiedAs(c *mirror.Copy) bool {
 	isSame := c.State == mirror.Intact && c.SHA256 == f.sha256 && c.ModTime == f.info.ModTime().UnixNano()
-	return isSame && (f.target != "" || hasModeOf(c, f.info, 0o600&c.Mode)) // An adopted file may be read-only.
+	return isSame && (f.target != "" || hasModeOf(c, disk.AccessOf(f.info), 0o600&c.Mode)) // An adopted file may be read-only.
 }
 
 // hasModeOf reports whether a copy has the permissions that a receiver would give it.
-func hasModeOf(c *mirror.Copy, original fs.FileInfo, ownerBits int64) bool {
+func hasModeOf(c *mirror.Copy, original disk.Access, ownerBits int64) bool {
 	limit := disk.Limit{Allowed: fs.FileMode(c.Allowed), IsAdopted: c.IsAdopted}
 	has := disk.Access{Mode: fs.FileMode(c.Mode), Group: int(c.Group)}
-	return !disk.HasModes || c.Mode == int64(limit.Of(disk.AccessOf(original), has).ModeFor(has.Group))|ownerBits
+	return !disk.HasModes || c.Mode == int64(limit.Of(original, has).ModeFor(has.Group))|ownerBits
 }
 
 // currentIn returns the files of a tree whose copies are up to date.
@@ -139,7 +139,7 @@ func (r *reserve) currentIn(top string, list rollout.Copies) (files []*reservedF
 			if f := r.files[top+"/"+c.Name]; f != nil && f.isCopiedAs(&c) {
 				files = append(files, f)
 			}
-		} else if info := r.dirs[path.Join(top, c.Name)]; info != nil && !hasModeOf(&c, info, 0o700) {
+		} else if info := r.dirs[path.Join(top, c.Name)]; info != nil && !hasModeOf(&c, disk.AccessOf(info), 0o700) {
 			return nil // The mode of a directory is sent with the files in it.
 		}
 	}

@@ -9,11 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,6 +27,7 @@ const reserveTime = 45 * time.Second
 // when the source loses entries. It is safe for concurrent use.
 type mirrorRun struct {
 	job  *Job // only for what does not change once the files are published
+	mesh *service.Mesh
 	node *zyre.Node
 	ctx  context.Context
 	stop context.CancelFunc
@@ -36,6 +39,7 @@ type mirrorRun struct {
 	dirs         atomic.Pointer[[]hooks.Dir] // as they were last listed
 	hasRetracted atomic.Bool                 // a file that the source has lost may still be published for a moment
 	unowned      sync.Map                    // the names of the receivers that warnOfUnowned has reported
+	auditDue     chan struct{}               // see noteChange
 
 	mu        sync.Mutex
 	receivers map[engine.Identity]*mirrorReceiver // guarded by mu, like all below
@@ -50,8 +54,10 @@ type mirrorReceiver struct {
 	isRunning bool // its goroutine is
 	isOpen    bool // it may get files
 	last      comparison
-	adopted   map[engine.File]string // see isCurrent; the digests, by group and name
-	sources   map[engine.File]bool   // see noteOwnSource
+	sources   map[engine.File]bool          // see noteOwnSource
+	adopted   map[engine.File]string        // see isCurrent; the digests, by group and name
+	surveyed  []*surveyedTree               // not nil if an audit is needed
+	audits    map[engine.File]*auditHistory // by top; used only by its goroutine
 }
 
 // watch extends the hooks of Tracker.Watch, so that each subscription waits for a comparison.
@@ -63,7 +69,9 @@ func (m *mirrorRun) watch(opt *content.Options) {
 	}
 	h.MaySend = func(id zyre.ID, key curve.Key, f hooks.File) bool { return isOpen(id, key, f) && maySend(id, key, f) }
 	h.MaySendModes = isOpen // They could open a private directory that has yet to lose files.
-	h.IsCurrent = m.isCurrent
+	h.IsCurrent = func(id zyre.ID, key curve.Key, f hooks.File) bool {
+		return m.isCurrent(id, key, f) || transfer.IsLost(m.ctx)
+	}
 	h.OnSubscription = func(s hooks.Subscription) {
 		peer := engine.Identity{ID: s.Peer, Key: s.Key}
 		m.mu.Lock()
@@ -86,6 +94,9 @@ func (m *mirrorRun) start(client rollout.One) {
 			m.releaseAll(m.ctx)
 		}
 	})
+	if m.job.Stay {
+		m.work.Go(func() { transfer.RunAudits(m.ctx, m.auditDue, m.auditAll) })
+	}
 }
 
 func (m *mirrorRun) close() {
@@ -108,7 +119,7 @@ func (m *mirrorRun) stateOf(peer engine.Identity) mirrorReceiver {
 func (m *mirrorRun) request(peer engine.Identity) {
 	r := m.receivers[peer]
 	if r == nil {
-		r = &mirrorReceiver{last: comparison{failure: notMirrored}, adopted: map[engine.File]string{}}
+		r = &mirrorReceiver{last: comparison{failure: notMirrored}, adopted: map[engine.File]string{}, audits: map[engine.File]*auditHistory{}}
 		m.receivers[peer] = r
 	}
 	// The tracker and the first subscription both ask, and a single run needs no more than one result.
@@ -117,6 +128,18 @@ func (m *mirrorRun) request(peer engine.Identity) {
 		return
 	}
 	r.isDue = true
+	m.resume(peer, r)
+}
+
+// requestComparison is like request, but locks mu.
+func (m *mirrorRun) requestComparison(peer engine.Identity) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.request(peer)
+}
+
+// resume starts the goroutine of a receiver, unless that is running. The caller must hold mu.
+func (m *mirrorRun) resume(peer engine.Identity, r *mirrorReceiver) {
 	if !r.isRunning {
 		r.isRunning = true
 		m.work.Go(func() { m.follow(peer, r) })
@@ -136,50 +159,77 @@ func (m *mirrorRun) requestAll() {
 	}
 }
 
-// follow compares a receiver's copy for as long as that is due.
+// follow compares and audits a receiver's copy for as long as that is due.
 func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
 	select {
 	case <-m.started:
 	case <-m.ctx.Done():
 	}
-	for m.takeTurn(r) {
-		began := time.Now()
-		wasReceiving := m.stateOf(peer).isOpen && m.statusOf(peer).IsReceiving
-		result := m.compare(peer)
-		if m.ctx.Err() != nil {
+	for {
+		switch isDue, surveyed := m.takeTurn(r); {
+		case isDue:
+			m.compareAndOpen(peer, r)
+		case surveyed != nil:
+			m.audit(peer, r, surveyed)
+		default:
 			return
-		}
-		if result.failure != "" && !result.isDeclined {
-			result.warnings = append(result.warnings, console.Escape(result.failure))
-		}
-		m.mu.Lock()
-		result.before = r.last.warnings
-		r.last = result
-		r.last.unlisted = nil // It has the names of all copies.
-		for _, f := range result.adopted {
-			r.adopted[engine.File{Group: f.Group, Name: f.Name}] = f.SHA256
-		}
-		r.isOpen = !result.isRefused
-		r.isDue = r.isDue || (wasReceiving && m.job.Stay) // A file that was on its way may be gone from the source.
-		isDue := r.isDue
-		m.news = append(m.news, result)
-		m.changed.Broadcast()
-		m.mu.Unlock()
-		hooks.Of(m.job.content).Resume()
-		m.warnOfUnowned(&result)
-		if isDue { // Transfers wait during a comparison, so they get at least as much time.
-			_ = clock.Sleep(m.ctx, max(idleCheckInterval, time.Since(began)))
 		}
 	}
 }
 
-func (m *mirrorRun) takeTurn(r *mirrorReceiver) bool {
+// takeTurn returns whether a comparison is due, and otherwise the survey for an audit, if any. The comparison makes
+// another audit due.
+func (m *mirrorRun) takeTurn(r *mirrorReceiver) (isDue bool, surveyed []*surveyedTree) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r.isRunning = r.isDue && m.ctx.Err() == nil
+	if m.ctx.Err() == nil {
+		isDue = r.isDue
+		surveyed = r.surveyed
+	}
+	r.isRunning = isDue || surveyed != nil
 	r.isDue = false
+	r.surveyed = nil
 	m.changed.Broadcast()
-	return r.isRunning
+	return isDue, surveyed
+}
+
+// compareAndOpen makes one comparison, and then lets the receiver have files, unless it has refused them.
+func (m *mirrorRun) compareAndOpen(peer engine.Identity, r *mirrorReceiver) {
+	began := time.Now()
+	wasReceiving := m.stateOf(peer).isOpen && m.statusOf(peer).IsReceiving
+	result := m.compare(peer)
+	if m.ctx.Err() != nil {
+		return
+	}
+	if result.failure != "" && !result.isDeclined {
+		result.warnings = append(result.warnings, console.Escape(result.failure))
+	}
+	m.mu.Lock()
+	result.before = r.last.warnings
+	r.last = result
+	r.last.unlisted = nil // It has the names of all copies.
+	for _, f := range result.adopted {
+		r.adopted[engine.File{Group: f.Group, Name: f.Name}] = f.SHA256
+	}
+	r.isOpen = !result.isRefused
+	r.isDue = r.isDue || (wasReceiving && m.job.Stay) // A file that was on its way may be gone from the source.
+	isDue := r.isDue
+	m.news = append(m.news, result)
+	m.changed.Broadcast()
+	m.mu.Unlock()
+	hooks.Of(m.job.content).Resume()
+	m.noteChange()
+	m.warnOfUnowned(&result)
+	if isDue { // Transfers wait during a comparison, so they get at least as much time.
+		_ = clock.Sleep(m.ctx, max(idleCheckInterval, time.Since(began)))
+	}
+}
+
+// warn queues a warning for takeNews.
+func (m *mirrorRun) warn(text string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.warnings = append(m.warnings, text)
 }
 
 func (m *mirrorRun) statusOf(peer engine.Identity) (status verdict.Status) {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
 )
 
 // Two directories with one name, such as work/docs and home/docs, have the same copy. A receiver therefore remembers
@@ -27,7 +28,12 @@ func (m *mirrorRun) checkSources(peer engine.Identity, groups []string) (refusal
 	}
 	for _, group := range groups {
 		for _, tree := range m.job.trees {
-			list, err := m.client.ListForeignCopies(m.ctx, peer, engine.File{Group: group, Name: tree.name}, tree.tags)
+			ask := rollout.Comparer{Mesh: m.mesh, Peer: peer, Top: engine.File{Group: group, Name: tree.name}}
+			var list rollout.Copies
+			isForeign, err := ask.HasOtherSource(m.ctx, tree.tags)
+			if isForeign {
+				list, err = ask.Copies(m.ctx, nil)
+			}
 			if err != nil {
 				return "", err
 			}
@@ -49,8 +55,16 @@ func (m *mirrorRun) checkLoss(tree *mirrorTree, list rollout.Copies) (refusal st
 	if err != nil {
 		return err.Error()
 	}
+	if reason := describeLoss(tree, &plan, list); reason != "" {
+		return "nothing was changed, " + reason
+	}
+	return ""
+}
+
+// describeLoss returns why a plan must not be applied to the copy of another source, or "".
+func describeLoss(tree *mirrorTree, plan *mirror.Plan, list rollout.Copies) (reason string) {
 	if deleted, all := plan.Loss(list.All()); 2*deleted > all {
-		return fmt.Sprintf("nothing was changed, because its copy of %s comes from another directory or machine, and would lose %d of %s: "+
+		return fmt.Sprintf("because its copy of %s comes from another directory or machine, and would lose %d of %s: "+
 			"choose another name with --as, or replace the copy with --force", tree.name, deleted, console.Count(all, "file"))
 	}
 	return ""

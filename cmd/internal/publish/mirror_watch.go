@@ -80,6 +80,7 @@ func (p *Job) adopt(next *Job, wasPaused bool, out *transfer.Printer) {
 		hasLost = hasLost || !exists
 		if !wasDir && (isDir || !exists) {
 			p.mirror.hasRetracted.Store(true)
+			p.admitted.files.Delete(name)
 			for _, group := range p.Groups {
 				_ = p.content.RetractFrom(group, name) // It fails only without the permission to delete the copies.
 			}

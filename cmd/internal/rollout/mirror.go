@@ -47,7 +47,8 @@ const (
 )
 
 // MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, with Originals for
-// their matches, with only IsTrial for a sourceAnswer, and otherwise for the Change.
+// their matches or, if it IsTrial, their findings, with Total for the sums, with only IsTrial for a sourceAnswer, and
+// otherwise for the Change.
 type MirrorRequest struct {
 	Group string          `json:"group,omitempty"`
 	Top   string          `json:"top"`
@@ -66,6 +67,10 @@ type MirrorRequest struct {
 	CanMatch  bool   `json:"can_match,omitempty"`
 	Originals []byte `json:"originals,omitempty"` // see packOriginals; sent only after an invitation
 	IsLast    bool   `json:"last,omitempty"`      // no more of them follow
+
+	// These, and Originals in a trial, are sent only to receivers in CompareGroup.
+	Total   *uint64 `json:"total,omitempty,string"` // the expected mirror.Sums.Total
+	Buckets []byte  `json:"buckets,omitempty"`      // restricts the list
 }
 
 // A sourceAnswer says whether a copy comes from another source than that of the request.
@@ -97,6 +102,12 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 		return nil, service.Fail(codeMalformed, "malformed tag of the source")
 	case req.Identity != "" && tree.IsSource(req.Identity):
 		return []byte(mirror.IsSource), nil
+	case len(req.Buckets) > mirror.Buckets:
+		return nil, service.Fail(codeMalformed, "too many buckets")
+	case req.Total != nil:
+		return serveSums(ctx, tree, *req.Total)
+	case req.Originals != nil && req.IsTrial:
+		return serveFindings(ctx, tree, req.Originals)
 	case req.Disks != nil:
 		if !req.IsTrial {
 			r.apply(func() { r.engine.NoteMirror(top, sender, req.Source) })
@@ -136,7 +147,7 @@ func serveCopies(ctx context.Context, call *service.Request, tree hooks.Mirrored
 		}
 	}
 	var part []byte
-	for c, err := range tree.Copies(ctx) {
+	for c, err := range tree.Copies(ctx, req.Buckets) {
 		if err != nil {
 			return nil, mirrorFailure(ctx, err)
 		}
@@ -179,26 +190,6 @@ func (list Copies) All() iter.Seq[mirror.Copy] {
 			}
 		}
 	}
-}
-
-// ListForeignCopies returns the copies below top if a peer in MirrorGroup knows that they come from another source.
-// It changes nothing there.
-func (o One) ListForeignCopies(ctx context.Context, peer engine.Identity, top engine.File, source string) (Copies, error) {
-	req := &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, IsTrial: true}
-	body, err := o.mesh.Call(ctx, access.ResultsService, Encode(Request{Mirror: req}), OnlyTo(peer)...)
-	if err != nil {
-		return nil, err
-	}
-	var answer sourceAnswer
-	if json.Unmarshal(body, &answer) != nil {
-		return nil, service.Fail(codeMalformed, "malformed response")
-	}
-	if !answer.IsOther {
-		return nil, nil
-	}
-	req.Disks = Encode(mirror.Disks{})
-	list, _, err := o.listCopies(ctx, peer, req)
-	return list, err
 }
 
 // ListCopies asks a peer in MirrorGroup for the copies below top, which then count as those of source. disks covers

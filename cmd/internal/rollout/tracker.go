@@ -53,7 +53,7 @@ type Tracker struct {
 
 	policy      *access.Policy // the one that the expected devices were resolved with
 	known       resolver
-	devices     int              // how many are expected
+	devices     []engine.Device  // the expected ones
 	stats       content.Stats    // at the last Look
 	connectTime time.Duration    // likewise
 	publishers  map[zyre.ID]bool // likewise; the other ones
@@ -106,7 +106,7 @@ func (t *Tracker) resolveDevices() error {
 	t.policy = hooks.Guard(t.node).Policy()
 	devices, err := t.known.resolve(t.policy, t.plan.Expect, t.plan.Role)
 	if err == nil {
-		t.devices = len(devices)
+		t.devices = devices
 		t.apply(func() { t.engine.SetDevices(devices) })
 	}
 	return err
@@ -260,7 +260,19 @@ func (t *Tracker) Advance(now time.Time) (news []Report) {
 }
 
 // Devices returns the number of expected devices.
-func (t *Tracker) Devices() int { return t.devices }
+func (t *Tracker) Devices() int { return len(t.devices) }
+
+// DevicesWithout returns the names of the expected devices that have no node among peers. It does not need Start.
+func (t *Tracker) DevicesWithout(peers []zyre.Peer) []string {
+	if t.hasStalePolicy() {
+		_ = t.resolveDevices() // it fails only for a name that was never known
+	}
+	var described []engine.Peer
+	for i := range peers {
+		described = append(described, t.describe(&peers[i]))
+	}
+	return engine.DevicesWithout(t.devices, described)
+}
 
 // TakeNews returns the reports since the last call, or since Look.
 func (t *Tracker) TakeNews() (news []Report) {

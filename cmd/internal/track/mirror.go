@@ -26,6 +26,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -234,12 +235,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err != nil {
 		return false, err
 	}
-	serverCfg := filemq.ServerConfig{
-		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: unsettled{src, dst.differing}}}, Curve: allowOnly(keys), Logger: log,
-		Timeout: ownClientTimeout,
-	}
-	serverCfg.Limits.CacheEntries = math.MaxInt32 // The only client is our own.
-	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive, KeepsCopies: t.Prune}}
+	serverCfg := t.serverConfig(ctx, unsettled{src, dst.differing}, keys, log)
 	server, err := filemq.Serve(context.WithoutCancel(ctx), serverCfg)
 	if err != nil {
 		return false, err
@@ -254,7 +250,10 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	events := transfer.NewQueue()
 	defer func() { err = cmp.Or(err, printRest(events, out)) }()
-	clientCfg := t.clientConfig(server, src, keys, events, log)
+	audits := &auditor{src: src, dst: dst, server: server, key: keys.PublicKey()}
+	audits.repair(ctx, nil)
+	clientCfg := t.clientConfig(audits, keys, events)
+	clientCfg.Network = serverCfg.Network
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
 	client, err := filemq.Connect(clientCfg)
 	if err != nil {
@@ -265,17 +264,30 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if t.Prune {
 		dst.pruner.events = events
 	}
-	run := &trackRun{Mirror: t, src: unsettled{src, dst.differing}, dst: dst, events: events.Events, out: out}
+	audits.client = client
+	run := &trackRun{Mirror: t, src: unsettled{src, dst.differing}, dst: dst, audits: audits, events: events.Events, out: out}
 	return run.follow(ctx, client, deadline, isScanned)
 }
 
-func (t *Mirror) clientConfig(server *filemq.Server, src *dirstore.Store, keys *curve.Cert, events *transfer.Queue, log *slog.Logger) filemq.ClientConfig {
+func (t *Mirror) serverConfig(ctx context.Context, src filemq.Source, keys *curve.Cert, log *slog.Logger) filemq.ServerConfig {
+	cfg := filemq.ServerConfig{
+		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: src}}, Curve: allowOnly(keys), Logger: log,
+		Timeout: ownClientTimeout,
+	}
+	cfg.Network, _ = virtual.Choose(ctx, nil) // Serve reports the error.
+	cfg.Limits.CacheEntries = math.MaxInt32   // The only client is our own.
+	*hooks.Of(&cfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive, KeepsCopies: t.Prune}}
+	return cfg
+}
+
+func (t *Mirror) clientConfig(a *auditor, keys *curve.Cert, events *transfer.Queue) filemq.ClientConfig {
 	cfg := filemq.ClientConfig{
-		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
+		Endpoint: "tcp://" + a.server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: a.dst.log,
 		Notify: func(ev filemq.Event) {
 			if strings.Contains(ev.Reason, filemq.ErrContent.Error()) {
-				hooks.Of(src).Reread(ev.Entry.Path)
+				hooks.Of(a.src).Reread(ev.Entry.Path)
 			}
+			a.noteEvent(&ev)
 			t.notify(events, &ev)
 		},
 	}

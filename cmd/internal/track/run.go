@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -35,6 +36,7 @@ type trackRun struct {
 	*Mirror
 	src    unsettled
 	dst    *trackedCopy
+	audits *auditor
 	events <-chan content.Event
 	out    *transfer.Printer
 
@@ -86,6 +88,11 @@ func (t *trackRun) follow(ctx context.Context, client *filemq.Client, deadline *
 
 // followChanges prints the events until ctx is done.
 func (t *trackRun) followChanges(ctx context.Context) error {
+	var audits sync.WaitGroup
+	defer audits.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	audits.Go(func() { t.audits.run(ctx) })
 	if !t.Prune {
 		return t.out.Follow(ctx, t.events)
 	}

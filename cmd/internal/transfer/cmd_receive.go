@@ -187,7 +187,7 @@ func receiverGroups(keeps *hooks.ContentOptions, asks bool) []string {
 		groups = append(groups, rollout.DirsGroup)
 	}
 	if keeps.Archive {
-		groups = append(groups, rollout.ArchiveGroup, rollout.MirrorGroup)
+		groups = append(groups, rollout.ArchiveGroup, rollout.MirrorGroup, rollout.CompareGroup)
 	}
 	return groups
 }

@@ -25,6 +25,8 @@ type Original struct {
 	Modes   string `json:"modes,omitempty"`  // as in a filemq.Entry; those of its parents are optional
 	// WasUndecided asks only whether a file has been adopted since it was first named.
 	WasUndecided bool `json:"again,omitempty"`
+	// IsSurplus makes the Finding for a directory OtherContent, unless all its entries are the sender's.
+	IsSurplus bool `json:"surplus,omitempty"`
 }
 
 // A Match is what a receiver has under the name of an Original.

@@ -17,4 +17,13 @@ type Gate struct {
 	// to have the file with its modes, although it has not listed it.
 	IsCurrent Func
 	Only      []string // if not empty, a Tick resumes only the clients with these names
+	Repeats   []Repeat // a Tick queues them
+}
+
+// A Repeat asks for the present state of a path to be sent to a client, even if the server believes that it has that.
+type Repeat struct {
+	Client    string
+	Key       curve.Key
+	Path      string
+	OnlyModes bool
 }

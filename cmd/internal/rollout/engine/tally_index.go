@@ -26,6 +26,28 @@ func (p *Peer) selectors() []Selector {
 	return slices.DeleteFunc(all, func(s Selector) bool { return s == Selector{} })
 }
 
+// selectorsOf returns the set of selectors that match any of the peers.
+func selectorsOf(peers []Peer) map[Selector]bool {
+	matches := map[Selector]bool{}
+	for i := range peers {
+		for _, s := range peers[i].selectors() {
+			matches[s] = true
+		}
+	}
+	return matches
+}
+
+// DevicesWithout returns the names of the devices that have no node among peers.
+func DevicesWithout(devices []Device, peers []Peer) (names []string) {
+	isHere := selectorsOf(peers)
+	for _, d := range devices {
+		if !slices.ContainsFunc(d.Selectors, func(s Selector) bool { return isHere[s] }) {
+			names = append(names, d.Name)
+		}
+	}
+	return names
+}
+
 // keyPrefix starts the ID under which the progress of a device with a key is stored.
 const keyPrefix = "key "
 

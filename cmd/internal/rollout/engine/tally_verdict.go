@@ -180,12 +180,7 @@ func (e *Tally) hasTimedOut(now time.Time, r *receiver) bool {
 // Verdicts returns a report for each expected device, and for each other receiver with a command.
 // peers lists the connected peers.
 func (e *Tally) Verdicts(peers []Peer) (all []Report) {
-	isHere := map[Selector]bool{}
-	for i := range peers {
-		for _, s := range peers[i].selectors() {
-			isHere[s] = true
-		}
-	}
+	isHere := selectorsOf(peers)
 	for _, s := range e.subjects() {
 		if s.receiver != nil {
 			all = append(all, e.applyTurn(s, s.receiver.verdict()))

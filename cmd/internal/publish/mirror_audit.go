@@ -1,0 +1,142 @@
+package publish
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// This file schedules the audits of --mirror --stay: see transfer.RunAudits. One survey of the source serves all
+// receivers. mirror_repair.go compares it with a copy.
+
+// A surveyedTree is a tree as the outbox has published it. It is never modified.
+type surveyedTree struct {
+	*mirrorTree
+	entries  map[string]surveyedEntry // by name below the top
+	dirs     map[string]disk.Access   // those entries that are directories
+	sums     mirror.Sums
+	revision uint64
+}
+
+type surveyedEntry struct {
+	sha256   string // "" for a directory
+	access   disk.Access
+	revision uint64 // of the last change of a file
+	isEmpty  bool
+}
+
+// noteChange makes an audit due.
+func (m *mirrorRun) noteChange() { clock.Wake(m.auditDue) }
+
+// auditAll surveys the source, and schedules an audit for each receiver that is ready for one.
+func (m *mirrorRun) auditAll() {
+	var ready []engine.Identity
+	for _, p := range m.node.PeersByGroup(rollout.CompareGroup) {
+		if peer := rollout.Identify(m.node, &p); m.isReadyForAudit(peer) {
+			ready = append(ready, peer)
+		}
+	}
+	if len(ready) == 0 {
+		return
+	}
+	trees, err := m.survey()
+	if err != nil {
+		return // The command is ending.
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, peer := range ready {
+		if r := m.receivers[peer]; r != nil && m.ctx.Err() == nil {
+			r.surveyed = trees
+			m.resume(peer, r)
+		}
+	}
+}
+
+// isReadyForAudit reports whether a receiver should have everything by now. If it is busy, an audit stays due.
+func (m *mirrorRun) isReadyForAudit(peer engine.Identity) bool {
+	r, status := m.stateOf(peer), m.statusOf(peer)
+	if status.IsReceiving {
+		m.noteChange()
+	}
+	return r.isOpen && !r.last.isDeclined && status.IsSubscribed && !status.IsReceiving
+}
+
+func (m *mirrorRun) survey() (trees []*surveyedTree, err error) {
+	files, revision, err := hooks.Of(m.job.content).Survey(m.ctx)
+	dirs := *m.dirs.Load()
+	for _, tree := range m.job.trees {
+		t := &surveyedTree{mirrorTree: tree, entries: map[string]surveyedEntry{}, dirs: map[string]disk.Access{}, revision: revision}
+		for _, f := range files {
+			name, isInTree := strings.CutPrefix(f.Entry.Name, tree.name+"/")
+			if isInTree && f.Entry.Group == m.job.Groups[0] {
+				e := surveyedEntry{sha256: f.Entry.SHA256, revision: f.Revision}
+				if modes := disk.ParseModes(f.Modes); len(modes) > 0 {
+					e.access = modes[0]
+				}
+				t.add(name, e, 0o600)
+			}
+		}
+		for _, dir := range dirs {
+			if name, isInTree := strings.CutPrefix(dir.Name+"/", tree.name+"/"); isInTree {
+				t.dirs[path.Clean(name)] = disk.AccessOf(dir.Info)
+				t.add(path.Clean(name), surveyedEntry{access: disk.AccessOf(dir.Info), isEmpty: dir.IsEmpty}, 0o700)
+			}
+		}
+		trees = append(trees, t)
+	}
+	return trees, err
+}
+
+func (t *surveyedTree) add(name string, e surveyedEntry, ownerBits int64) {
+	if _, isKnown := t.entries[name]; !isKnown { // A file that has become a directory is still published for a moment.
+		t.entries[name] = e
+		t.sums.Add(name, e.sha256, int64(e.access.Mode.Perm())|ownerBits)
+	}
+}
+
+// hasMode reports whether an entry has permissions that a copy could lack.
+func (e *surveyedEntry) hasMode() bool { return e.access.Mode != 0 && !treeentry.IsLinkHex(e.sha256) }
+
+// audit compares a receiver's copies with a survey, and repairs them. It runs in place of a comparison.
+func (m *mirrorRun) audit(id engine.Identity, r *mirrorReceiver, trees []*surveyedTree) {
+	peer, isConnected := m.node.Peer(id.ID)
+	if !isConnected || !m.isReadyForAudit(id) {
+		return
+	}
+	state := m.stateOf(id)
+	for _, group := range m.job.groupsOf(&peer) {
+		for _, tree := range trees {
+			top := engine.File{Group: group, Name: tree.name}
+			if state.sources[top] { // Only this goroutine changes that.
+				continue
+			}
+			r.audits[top] = cmp.Or(r.audits[top], new(auditHistory))
+			a := &treeAudit{run: m, peer: &peer, source: tree, auditHistory: r.audits[top]}
+			a.ask = rollout.Comparer{Mesh: m.mesh, Peer: id, Top: top}
+			repaired, err := a.perform()
+			if err != nil && m.job.Logger != nil && m.ctx.Err() == nil { // The next audit tries again.
+				m.job.Logger.Info("cannot compare a copy with the source", "peer", peer.Name, "error", err)
+			}
+			if len(repaired) > 0 {
+				m.warn(state.last.label + ": " + transfer.DescribeRepairs(repaired))
+			}
+		}
+	}
+}
+
+// groupsOf returns those of the job's groups that a peer gets files for.
+func (p *Job) groupsOf(peer *zyre.Peer) []string {
+	return slices.DeleteFunc(slices.Clone(p.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })
+}

@@ -1,0 +1,136 @@
+package track
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// An auditor compares the source with the receipts of its copies, and repairs the differences: see transfer.RunAudits.
+// Its scan of the source also copies the directories, and wakes the pruner.
+type auditor struct {
+	src    *dirstore.Store
+	dst    *trackedCopy
+	server *filemq.Server
+	client *filemq.Client
+	key    curve.Key // the client's
+	failed sync.Map  // the names whose last change has failed; the client retries them by itself, if that can help
+
+	history mirror.Audit
+	// revision is that of the source at the last audit that left nothing open. A mode is repaired only if the source
+	// has changed since, because otherwise the user has changed the copy.
+	revision uint64
+}
+
+// noteEvent records the result of a transfer.
+func (a *auditor) noteEvent(ev *filemq.Event) {
+	switch ev.Kind {
+	case filemq.Failed, filemq.Refused:
+		a.failed.Store(ev.Entry.Path, true)
+	case filemq.Delivered, filemq.Deleted:
+		a.failed.Delete(ev.Entry.Path)
+	default:
+	}
+}
+
+// run audits the copy until ctx is done.
+func (a *auditor) run(ctx context.Context) {
+	due := make(chan struct{}, 1)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	watcher.Go(func() {
+		for ctx.Err() == nil {
+			clock.Wake(due)
+			if _, err := a.src.Changes(ctx, filemq.Revision(hooks.Of(a.src).Status().Revision)); err != nil {
+				_ = clock.Sleep(ctx, checkInterval)
+			}
+		}
+	})
+	transfer.RunAudits(ctx, due, func() {
+		if isSettled := a.audit(ctx); !isSettled {
+			clock.Wake(due)
+		}
+	})
+}
+
+func (a *auditor) isCopying() bool {
+	return a.server.Stats().Behind > 0 || len(hooks.Of(a.client).Pending()) > 0
+}
+
+// audit reports whether it has left nothing open.
+func (a *auditor) audit(ctx context.Context) (isSettled bool) {
+	if a.isCopying() {
+		return false
+	}
+	originals, revision, err := hooks.Of(a.src).Survey(ctx)
+	if err != nil || a.isCopying() {
+		return false
+	}
+	found := map[mirror.Difference]bool{}
+	for i := range originals {
+		o := &originals[i]
+		if defect, differs := a.defectOf(o); differs {
+			_, hasFailed := a.failed.Load(o.Entry.Path)
+			found[mirror.Difference{Name: o.Entry.Path, Defect: defect, Wanted: fmt.Sprint(o.Revision)}] = !hasFailed
+		}
+	}
+	due, repaired := a.history.Note(found)
+	if len(repaired) > 0 {
+		a.dst.log.Warn(transfer.DescribeRepairs(repaired))
+	}
+	a.repair(ctx, due)
+	for d := range found {
+		if a.history.IsOpen(d) {
+			return false
+		}
+	}
+	a.revision = revision
+	return true
+}
+
+// defectOf compares an entry of the source with its copy. It reads no file.
+func (a *auditor) defectOf(o *hooks.Surveyed[filemq.Entry]) (_ mirror.Defect, differs bool) {
+	c, name := a.dst, o.Entry.Path
+	r := c.receipts.Get(name)
+	have, exists := hooks.Of(c.Store).Indexed(name)
+	switch {
+	case r.IsTombstone():
+		isUsersCopy := c.lastCopied(name) == o.Entry.SHA256 // The user may have removed it.
+		return mirror.Outdated, !o.Entry.Deleted && !isUsersCopy && c.receipts.Missing(name)
+	case !exists || !r.Covers(have.Entry.SHA256): // The user has removed or modified it.
+		return 0, false
+	case o.Entry.Deleted:
+		return mirror.Surplus, c.pruner == nil && c.isOrphan(name)
+	case have.Entry.SHA256 != o.Entry.SHA256:
+		return mirror.Outdated, true
+	case o.Revision <= a.revision:
+		return 0, false
+	}
+	modes := disk.ParseModes(o.Modes)
+	info, err := c.receipts.Lstat(name)
+	if err != nil || len(modes) == 0 || !disk.HasModes || !info.Mode().IsRegular() {
+		return 0, false
+	}
+	has := disk.AccessOf(info)
+	return mirror.WrongMode, has.Mode.Perm()|0o600 != modes[0].ModeFor(has.Group)|0o600
+}
+
+// repair sets the server's gate, and has it repeat the changes that the copy has missed.
+func (a *auditor) repair(ctx context.Context, due []mirror.Difference) {
+	gate := sendgate.Gate{IsCurrent: func(string, curve.Key, string, string) bool { return transfer.IsLost(ctx) }}
+	for _, d := range due {
+		a.dst.log.Info(transfer.Repairing, "file", d.Name)
+		gate.Repeats = append(gate.Repeats, sendgate.Repeat{Key: a.key, Path: "/" + d.Name, OnlyModes: d.Defect == mirror.WrongMode})
+	}
+	hooks.Of(a.server).Restrict(gate)
+}

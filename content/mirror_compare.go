@@ -1,0 +1,132 @@
+package content
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"path"
+	"runtime"
+	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// This file answers the questions with which a sender compares a copy with its source. They change nothing in the tree.
+
+func (t mirroredTree) Sums(ctx context.Context) (*mirror.Sums, error) {
+	var sums mirror.Sums
+	for c := range t.mirror.Copies(t.asOwner(ctx), t.prefix, func(string) bool { return false }) {
+		t.glance(&c)
+		sums.Add(c.Name, c.SHA256, c.Mode)
+	}
+	return &sums, cmp.Or(ctx.Err(), t.Moved())
+}
+
+// glance completes a copy that has not been inspected. It relies on the store to know the content.
+func (t mirroredTree) glance(c *mirror.Copy) {
+	if c.State == mirror.Directory {
+		return
+	}
+	name := t.prefix + c.Name
+	info, err := t.senders.Lstat(name)
+	if err != nil || info.IsDir() {
+		c.State = mirror.Removed
+		return
+	}
+	c.Mode = int64(info.Mode().Perm())
+	c.Group = int64(disk.AccessOf(info).Group)
+	if known, _ := hooks.Of(t.Store).Indexed(name); !t.senders.Get(name).Covers(known.Entry.SHA256) {
+		c.State = mirror.Modified
+	}
+}
+
+func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) ([]mirror.Finding, error) {
+	findings := make([]mirror.Finding, len(originals))
+	isNamed := map[string]bool{} // Otherwise, one request could have the largest file read thousands of times.
+	var hasWrongRecord atomic.Bool
+	var readers errgroup.Group
+	readers.SetLimit(min(runtime.GOMAXPROCS(0), mirror.MaxReaders))
+	for i, o := range originals {
+		findings[i] = mirror.Undisclosed
+		name := path.Join(t.top, o.Name)
+		isValid := (o.Name == "." || engine.CheckName(o.Name) == nil) && engine.CheckName(name) == nil
+		if !isValid || isNamed[name] || t.rights.refusal(name) != nil {
+			continue
+		}
+		isNamed[name] = true
+		readers.Go(func() error {
+			findings[i] = t.examine(ctx, name, o.SHA256, &hasWrongRecord)
+			if o.IsSurplus && o.SHA256 == "" && findings[i] == mirror.Same && !t.hasOnlyCopies(t.asOwner(ctx), name) {
+				findings[i] = mirror.OtherContent
+			}
+			return ctx.Err()
+		})
+	}
+	err := readers.Wait()
+	if err == nil && hasWrongRecord.Load() { // The next run must see the corrected records.
+		err = t.Settle(ctx)
+	}
+	return findings, cmp.Or(err, t.Moved())
+}
+
+// examine compares an entry with the digest want, which is "" for a directory. It has the store read a file again
+// whose record is wrong, and then sets hasWrongRecord.
+func (t mirroredTree) examine(ctx context.Context, name, want string, hasWrongRecord *atomic.Bool) mirror.Finding {
+	info, err := t.senders.Lstat(name)
+	switch {
+	case err == nil:
+	case !t.senders.Missing(name):
+		return mirror.Unreadable
+	case t.senders.Get(name).IsTombstone():
+		return mirror.Missing
+	default:
+		return mirror.WasRemoved
+	}
+	isLink := info.Mode().Type() == fs.ModeSymlink
+	switch {
+	case want == "" && info.IsDir():
+		return mirror.Same
+	case want == "" || isLink != treeentry.IsLinkHex(want) || !(isLink || info.Mode().IsRegular()):
+		return mirror.OtherType
+	case !t.mayCompare(name):
+		return mirror.Undisclosed
+	}
+	present, err := t.senders.ReadDigest(ctx, name)
+	if err != nil {
+		return mirror.Unreadable
+	}
+	store := hooks.Of(t.Store)
+	if known, isKnown := store.Indexed(name); isKnown && known.Entry.SHA256 != present {
+		store.Reread(name)
+		hasWrongRecord.Store(true)
+	}
+	if present.String() != want {
+		return mirror.OtherContent
+	}
+	return mirror.Same
+}
+
+// hasOnlyCopies reports whether a directory and its entries are the sender's. A run would reveal that by deleting them.
+func (t mirroredTree) hasOnlyCopies(owner context.Context, dir string) bool {
+	ownsDir := func(name string) bool {
+		isOwn, _ := hooks.Of(t.Store).OwnsDir(owner, name)
+		return isOwn
+	}
+	if !ownsDir(dir) {
+		return false
+	}
+	entries, err := fs.ReadDir(t.senders.Root().FS(), dir)
+	return err == nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		if e.IsDir() {
+			return !ownsDir(dir + "/" + e.Name())
+		}
+		return !t.isOwnCopy(dir + "/" + e.Name())
+	})
+}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -25,7 +26,8 @@ import (
 type publishScene struct {
 	t      *testing.T
 	lan    *zyretest.LAN
-	source string // a directory named "run"
+	source string      // a directory named "run"
+	isLost func() bool // see transfer.WithLoss; may be nil
 }
 
 func playPublish(t *testing.T, seed uint64, play func(*testing.T, *publishScene)) {
@@ -34,7 +36,7 @@ func playPublish(t *testing.T, seed uint64, play func(*testing.T, *publishScene)
 	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
 	stop()
 	source := filepath.Join(t.TempDir(), "run")
-	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { play(t, &publishScene{t, lan, source}) })
+	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { play(t, &publishScene{t: t, lan: lan, source: source}) })
 }
 
 func (s *publishScene) write(name, text string) {
@@ -66,7 +68,7 @@ func (s *publishScene) start(name, line string) *sceneHost {
 		h.dir.Store(&dir)
 		args := strings.Fields(line + " --insecure --name " + name)
 		args[1] = strings.NewReplacer("DIR", dir, "SRC", s.source).Replace(args[1])
-		h.exited <- clitest.Run(ctx, args, strings.NewReader(""), h.output, h.output)
+		h.exited <- clitest.Run(transfer.WithLoss(ctx, s.isLost), args, strings.NewReader(""), h.output, h.output)
 		return nil
 	})
 	return h

@@ -85,6 +85,7 @@ func (w *world) newFile(rng *rand.Rand) node {
 
 // write creates a node, or modifies a file in place.
 func (w *world) write(name string, n node) {
+	w.simulation.awaitNewTimestamp()
 	if _, err := os.Readlink(name); err == nil || n.isLink() {
 		check.NoError(w.t, os.RemoveAll(name))
 	}
@@ -153,6 +154,7 @@ func (w *world) rename(from, to string) {
 }
 
 func (w *world) chmod(name string, mode fs.FileMode) {
+	w.simulation.awaitNewTimestamp()
 	w.source[name] = node{w.source[name].content, mode}
 	w.logf("source: chmod %s, now a %v", name, w.source[name])
 	check.NoError(w.t, os.Chmod(filepath.Join(w.sourceDir, name), mode))

@@ -215,7 +215,7 @@ func (s *sender) run(hasTrouble bool) {
 		check.NoError(s.t, os.RemoveAll(filepath.Join(s.destDir, name)))
 	}
 	if !isKilled {
-		check.Equal(s.t, "the exit code", p.ProcessState.ExitCode(), map[bool]int{true: 1}[mustFail])
+		check.Equal(s.t, "the exit code", p.exitCode, map[bool]int{true: 1}[mustFail])
 		s.reject("after a whole run", s.differences(after))
 	}
 }

@@ -25,6 +25,11 @@
 // the source, until a single run has nothing left to change. Nothing that the user has made may be lost, except a modified
 // file that --overwrite replaces with a file. What the user has edited or removed is compared only after its source has
 // changed, or either end has restarted. A private directory must lose its deleted files before it opens.
+// Some changes are undone within a second or so, and some disks are slow. A repair by the mirror's own comparison fails
+// the seed, because it would hide a missed change. In the end, publish --check must list the model's differences.
+//
+// The third model also runs in virtual time. Every other seed then loses a tenth of the changes on purpose, and the
+// copies have ten minutes to follow, instead of one.
 //
 // With root and python3-fusepy, the models also run with copies on a disk that lists names in decomposed Unicode, as HFS+ does.
 //

@@ -103,9 +103,10 @@ type world struct {
 	ranOutOfTime             bool          // track has failed after all the time that shortLimit gives it
 
 	// The user's choices depend on how far a killed command got, so they must not affect the other random numbers.
-	runRand, sourceRand, userRand *rand.Rand
+	runRand, sourceRand, userRand, faultRand *rand.Rand
 
 	outsideState string          // see statOutside
+	simulation   *simulation     // nil if the commands are processes
 	prepare      func(*exec.Cmd) // modifies the next commands; may be nil
 
 	versions  int
@@ -117,6 +118,7 @@ type world struct {
 func newWorld(t *testing.T, seed uint64, choose func(*rand.Rand) settings) *world {
 	stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, n)) }
 	w := &world{t: t, home: t.TempDir(), runRand: stream(1), sourceRand: stream(2), userRand: stream(3), past: tree{}, userNodes: tree{}}
+	w.faultRand = stream(4)
 	w.limit = shortLimit
 	w.model = newModel(choose(w.runRand))
 	if seed%2 == 0 || *onlyArchive {
@@ -140,6 +142,13 @@ func (w *world) logf(format string, args ...any) { fmt.Fprintf(&w.steps, format+
 func (w *world) reject(when string, wrong []string) {
 	if len(wrong) > 0 {
 		w.t.Fatalf("%s: %s", when, strings.Join(wrong, "\n"))
+	}
+}
+
+// rejectRepairs ends the seed if a mirror has missed a change, other than on purpose. Its repair would hide that bug.
+func (w *world) rejectRepairs() {
+	if !w.simulation.hasLostChanges() && strings.Contains(w.steps.String(), transfer.Repairing) {
+		w.t.Fatal("a mirror has missed a change")
 	}
 }
 
@@ -179,7 +188,7 @@ func (w *world) runAsStranger() {
 	stranger := w.start(clitest.OnLoopback(w.port, "publish", filepath.Join(home, "src"), "--name", "p", "--wait", timeout.String(), "--to", "r")...)
 	w.await(stranger, nil)
 	w.observe("after another sender's run")
-	check.Equal(w.t, "the other sender's exit code", stranger.ProcessState.ExitCode(), 1)
+	check.Equal(w.t, "the other sender's exit code", stranger.exitCode, 1)
 }
 
 // change changes the source up to n times, and lets the user work in the destination.
@@ -233,6 +242,7 @@ func (w *world) readDir(dir string) tree {
 
 // observe checks what the commands have done to the destination, and updates the model.
 func (w *world) observe(when string) {
+	w.rejectRepairs()
 	dest, wrong := w.explain(w.read())
 	w.reject(when, wrong)
 	check.Equal(w.t, when+", the files outside", w.statOutside(), w.outsideState)
@@ -243,7 +253,7 @@ func (w *world) observe(when string) {
 func (w *world) startSender(keepsRunning bool) *process {
 	w.offer()
 	maps.Copy(w.past, w.source)
-	switch track := append([]string{"track", "src", "dst"}, w.treeFlags()...); {
+	switch track := append([]string{"track", "src", "dst", "--log-level=info"}, w.treeFlags()...); {
 	case !w.isTrack:
 	case keepsRunning:
 		return w.start(track...)
@@ -270,7 +280,7 @@ func (w *world) startReceiver() {
 		w.await(w.receiver, w.receiver.ready)
 	}
 	if w.receiver.hasEnded() {
-		w.t.Fatalf("exited: zyre receive, with %v", w.receiver.ProcessState)
+		w.t.Fatalf("exited: zyre receive, with code %d", w.receiver.exitCode)
 	}
 }
 
@@ -318,13 +328,13 @@ func (w *world) runAndKill() {
 // want is the source at its start.
 func (w *world) checkExit(sender *process, want tree, growing string, isBlocked bool) bool {
 	w.await(sender, nil)
-	code := sender.ProcessState.ExitCode()
+	code := sender.exitCode
 	when := fmt.Sprint("after exit code ", code)
 	w.logf("exit code %d", code)
 	before := w.dest
 	w.observe(when)
 	if code != 0 && code != 1 {
-		w.t.Fatalf("crashed: zyre %s, with %v", sender.Args[1], sender.ProcessState)
+		w.t.Fatalf("crashed: zyre %s, with code %d", sender.name, code)
 	}
 	isLimited := w.isTrack && !w.archive
 	missing := w.missing(want, w.dest, growing)

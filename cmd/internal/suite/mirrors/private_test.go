@@ -95,7 +95,7 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 			check.Equal(t, "the secret is in the open directory", mode(secrets[0]) != hosttest.Gone, c.isEdited)
 			if !c.keepsRunning {
 				w.await(sender, nil)
-				check.Equal(t, "the exit code", sender.ProcessState.ExitCode(), 0)
+				check.Equal(t, "the exit code", sender.exitCode, 0)
 				check.Equal(t, "the private secret remains", slices.Contains(names(w.read()), secrets[1]), false)
 			}
 		})

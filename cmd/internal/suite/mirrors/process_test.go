@@ -18,10 +18,12 @@ import (
 
 // A process is a running command.
 type process struct {
-	*exec.Cmd
-	started time.Time
-	ended   chan struct{}
-	ready   chan struct{} // closed by its first line on standard output
+	name     string // the first argument
+	stop     func() // sends SIGKILL, or does the same in a simulation
+	exitCode int    // set before ended is closed
+	started  time.Time
+	ended    chan struct{}
+	ready    chan struct{} // closed by its first line on standard output
 }
 
 // A transcriber adds the output of a process to the steps.
@@ -41,29 +43,36 @@ func (t transcriber) Write(b []byte) (int, error) {
 
 func (w *world) start(args ...string) *process {
 	w.logf("zyre %s", strings.Join(args, " "))
+	p := &process{name: args[0], started: time.Now(), ended: make(chan struct{}), ready: make(chan struct{})}
+	stdout := transcriber{&w.steps, args[0], sync.OnceFunc(func() { close(p.ready) })}
+	stderr := transcriber{&w.steps, args[0], func() {}}
+	if w.simulation != nil {
+		w.simulation.start(p, args, stdout, stderr)
+		return p
+	}
 	cmd := exec.Command(cmp.Or(*program, check.Must(os.Executable())), args...)
-	p := &process{cmd, time.Now(), make(chan struct{}), make(chan struct{})}
-	p.Dir = w.home
-	p.Env = append(append(os.Environ(), hosttest.HomeEnv(w.home)...), clitest.AsProgram+"=1", "TMPDIR="+w.home)
-	p.Stdout = transcriber{&w.steps, args[0], sync.OnceFunc(func() { close(p.ready) })}
-	p.Stderr = transcriber{&w.steps, args[0], func() {}}
+	cmd.Dir = w.home
+	cmd.Env = append(append(os.Environ(), hosttest.HomeEnv(w.home)...), clitest.AsProgram+"=1", "TMPDIR="+w.home)
+	cmd.Stdout, cmd.Stderr = stdout, stderr
 	if w.prepare != nil {
 		w.prepare(cmd)
 	} else if *slowRule != "" {
-		slowDown(cmd, *slowRule)
+		slowDown(cmd, flushes, *slowRule)
 	}
-	check.NoError(w.t, p.Start())
+	check.NoError(w.t, cmd.Start())
+	p.stop = func() { _ = cmd.Process.Kill() } // It may have exited.
 	go func() {
 		defer close(p.ended)
-		_ = p.Wait() // The exit code is in ProcessState.
+		_ = cmd.Wait() // The exit code is in ProcessState.
+		p.exitCode = cmd.ProcessState.ExitCode()
 	}()
 	w.t.Cleanup(p.kill)
 	return p
 }
 
-// kill sends SIGKILL, and waits for the process to exit.
+// kill stops the process at once, and waits for it to exit.
 func (p *process) kill() {
-	_ = p.Process.Kill() // It may have exited.
+	p.stop()
 	<-p.ended
 }
 
@@ -82,6 +91,6 @@ func (w *world) await(p *process, event <-chan struct{}) {
 	case <-event:
 	case <-p.ended:
 	case <-time.After(*timeout):
-		w.t.Fatalf("hangs: zyre %s", p.Args[1])
+		w.t.Fatalf("hangs: zyre %s", p.name)
 	}
 }

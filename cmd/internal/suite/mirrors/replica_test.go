@@ -114,7 +114,9 @@ func (r *replica) touch(top string, seen tree) {
 // noteRestart notes that either end is restarted. track leaves a modified copy alone even then.
 func (r *replica) noteRestart() {
 	seen := r.readDir(r.dir)
-	maps.DeleteFunc(r.touched, func(name, _ string) bool { return !r.isTrack || r.made[seen[name].content] == nil })
+	maps.DeleteFunc(r.touched, func(name, _ string) bool {
+		return (!r.isTrack || r.made[seen[name].content] == nil) && !r.simulation.isLossy()
+	})
 	for _, w := range r.made {
 		isFile := func(n node) bool { return n.mode != 0 && !n.isDir() && !n.isLink() }
 		w.mayBeGone = w.mayBeGone || (r.receiver != nil && r.receiver.hasEnded() && (isFile(r.source[w.name]) || isFile(r.past[w.name])))
@@ -150,7 +152,7 @@ func (r *replica) isSetAside(name string, seen tree) bool {
 
 func (r *replica) isTouched(name string) bool {
 	was, isTouched := r.touched[name]
-	return isTouched && was == r.source[name].content
+	return isTouched && (was == r.source[name].content || r.simulation.hasLostChanges()) // An audit leaves it alone.
 }
 
 // settled returns the entries whose state the model decides. The mode of a directory that may be the user's, or

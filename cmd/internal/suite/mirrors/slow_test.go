@@ -8,27 +8,38 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-// slowDown makes strace delay a command's flushes. rule is in the syntax of its option inject, and options are
+// The system calls that a slow disk delays.
+const (
+	flushes = "fsync,fdatasync,syncfs"
+	renames = "renameat,renameat2"
+)
+
+// slowDown makes strace delay some calls of a command. rule is in the syntax of its option inject, and options are
 // further ones. The command keeps its process ID, so that it can be killed.
-func slowDown(cmd *exec.Cmd, rule string, options ...string) {
-	const calls = "fsync,fdatasync,syncfs"
+func slowDown(cmd *exec.Cmd, calls, rule string, options ...string) {
 	tracer := []string{"strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null", "-e", "trace=" + calls, "-e", "inject=" + calls + ":" + rule}
 	cmd.Args = slices.Concat(tracer, options, cmd.Args)
 	cmd.Path, cmd.Err = exec.LookPath("strace")
 }
 
+var canSlowDown = sync.OnceValue(func() bool {
+	probe := exec.Command("true")
+	slowDown(probe, renames, "delay_enter=1ms")
+	return probe.Run() == nil
+})
+
 // A deletion is visible before its flush has ended, and the source may have the file again by then.
 func TestAFileReturnsWhileASlowDiskDeletesItsCopy(t *testing.T) {
 	t.Parallel()
 	const rule = "delay_exit=2500ms" // longer than a sender needs to notice a file
-	probe := exec.Command("true")
-	if slowDown(probe, rule); probe.Run() != nil {
+	if !canSlowDown() {
 		t.Skip("needs strace")
 	}
 	for _, command := range []string{"track src dst", "track src dst --mirror", "publish src --mirror --stay"} {
@@ -53,7 +64,7 @@ func TestAFileReturnsWhileASlowDiskDeletesItsCopy(t *testing.T) {
 			w.killReceiver()
 
 			w.remove("d/returns")
-			w.prepare = func(cmd *exec.Cmd) { slowDown(cmd, rule, "-P", filepath.Dir(copied)) }
+			w.prepare = func(cmd *exec.Cmd) { slowDown(cmd, flushes, rule, "-P", filepath.Dir(copied)) }
 			if !w.isTrack {
 				w.startReceiver()
 			}

@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -25,17 +26,18 @@ import (
 const sentinel = "sentinel"
 
 func TestStandingMirrorsMatchModel(t *testing.T) {
-	choose := func(rng *rand.Rand) settings {
-		isTrack := rng.IntN(3) == 0
-		return settings{isTrack: isTrack, preserve: true, archive: true, overwrite: !isTrack && rng.IntN(4) > 0}
-	}
 	play := func(w *world) { (&standing{world: w}).play() }
-	eachSeed(t, choose, play)
+	eachSeed(t, chooseStanding, play)
 	t.Run("the receiver restarts during the first update of an adopted file", func(t *testing.T) {
 		long.Only(t)
 		t.Parallel()
-		play(newWorld(t, 58, choose))
+		play(newWorld(t, 58, chooseStanding))
 	})
+}
+
+func chooseStanding(rng *rand.Rand) settings {
+	isTrack := rng.IntN(3) == 0
+	return settings{isTrack: isTrack, preserve: true, archive: true, overwrite: !isTrack && rng.IntN(4) > 0}
 }
 
 // standing is a world whose commands keep running.
@@ -49,6 +51,10 @@ func (s *standing) play() {
 	s.put(anchor, s.newFile(s.sourceRand))
 	for range 8 {
 		s.changeSource()
+	}
+	if isSlow := s.faultRand.IntN(4) == 0; isSlow && s.simulation == nil && canSlowDown() {
+		s.logf("the disks are slow")
+		s.prepare = func(cmd *exec.Cmd) { slowDown(cmd, renames, "delay_enter=100ms") }
 	}
 	s.join("first", s.runRand.IntN(2) == 0)
 	s.sender = s.startMirror(true)
@@ -64,13 +70,24 @@ func (s *standing) play() {
 		if !s.isTrack && round == rounds/2 {
 			s.join("late", false)
 		}
+		if s.faultRand.IntN(2) == 0 {
+			s.changeAndUndo()
+		}
 		s.awaitReplicas()
 		s.awaitSentinel()
 		if s.runRand.IntN(4) == 0 {
 			s.openPrivateDirectory()
 		}
 	}
+	if s.simulation != nil {
+		<-time.After(auditTime)
+		s.awaitReplicas()
+	}
+	s.rejectRepairs()
 	s.compareWithSingleRun()
+	if !s.isTrack {
+		s.compareWithCheck()
+	}
 }
 
 // join adds a copy. If it is to be adopted, it begins as the user's copy of the source, with more in it.
@@ -78,6 +95,8 @@ func (s *standing) join(name string, isAdopted bool) {
 	r := newReplica(s.world, name, isAdopted)
 	s.replicas = append(s.replicas, r)
 	if isAdopted {
+		s.put("common", node{"so that the source has most of the copy's files", 0o644})
+		s.put("shared", node{"even if the user removes one", 0o644})
 		check.NoError(s.t, os.MkdirAll(r.dir, 0o755))
 		for _, name := range names(s.source) {
 			s.write(filepath.Join(r.dir, name), s.source[name])
@@ -92,9 +111,10 @@ func (s *standing) join(name string, isAdopted bool) {
 
 func (s *standing) startMirror(keepsRunning bool) *process {
 	if s.isTrack {
-		return s.start("track", "src", "first", "--mirror", flagIf("--once", !keepsRunning), flagIf("--adopt", s.replicas[0].isAdopted))
+		return s.start("track", "src", "first", "--mirror", "--log-level=info", flagIf("--once", !keepsRunning), flagIf("--adopt", s.replicas[0].isAdopted))
 	}
-	return s.start(clitest.OnLoopback(s.port, "publish", "src", "--name=p", "--mirror", flagIf("--stay", keepsRunning), "--wait", timeout.String())...)
+	return s.start(clitest.OnLoopback(s.port, "publish", "src", "--name=p", "--mirror", "--log-level=info", flagIf("--stay", keepsRunning),
+		"--wait", timeout.String())...)
 }
 
 // restart kills the sender or a receiver while it may be at work, and starts it again.
@@ -107,12 +127,16 @@ func (s *standing) restart() {
 		r.startReceiver()
 		return
 	}
+	s.killSender()
+	s.sender = s.startMirror(true)
+}
+
+func (s *standing) killSender() {
 	s.logf("killed the sender")
 	s.sender.kill()
 	for _, r := range s.replicas {
 		r.noteRestart()
 	}
-	s.sender = s.startMirror(true)
 }
 
 // pause waits for 0.2 ms to 300 ms.
@@ -133,6 +157,42 @@ func (s *standing) changeInBurst() {
 		}
 	}
 	maps.Copy(s.past, s.source)
+}
+
+// changeAndUndo changes the source, and soon restores it, as git does when it checks out another branch and returns.
+// The sender may be killed in between, while a receiver is still writing.
+func (s *standing) changeAndUndo() {
+	before, sourceRand := maps.Clone(s.source), s.sourceRand
+	s.sourceRand = s.faultRand
+	for range 1 + s.faultRand.IntN(8) {
+		s.changeSource()
+		maps.Copy(s.past, s.source)
+	}
+	s.sourceRand = sourceRand
+	<-time.After(time.Duration(s.faultRand.IntN(1500)) * time.Millisecond)
+	isKilled := s.faultRand.IntN(3) == 0
+	if isKilled {
+		s.killSender()
+	}
+	s.logf("source: undo")
+	for _, name := range names(s.source) {
+		if n, exists := s.source[name]; exists && (before[name] == node{} || before[name].isDir() != n.isDir()) {
+			s.remove(name)
+		}
+	}
+	for _, name := range names(before) {
+		switch is, was := s.source[name], before[name]; {
+		case is == was:
+		case is.content == was.content && is.mode != 0:
+			s.chmod(name, was.mode)
+		default:
+			s.put(name, was)
+		}
+	}
+	maps.Copy(s.past, s.source)
+	if isKilled {
+		s.sender = s.startMirror(true)
+	}
 }
 
 // openPrivateDirectory removes a file from a private directory, and then gives others access to that directory.
@@ -170,7 +230,7 @@ func (s *standing) awaitSentinel() {
 
 // awaitReplicas waits until each copy has followed the source, without losing anything. Meanwhile, it repeats the checks.
 func (s *standing) awaitReplicas(checks ...func(*replica)) {
-	deadline := time.Now().Add(*timeout)
+	began := time.Now()
 	for _, r := range s.replicas {
 		for {
 			for _, verify := range checks {
@@ -180,10 +240,10 @@ func (s *standing) awaitReplicas(checks ...func(*replica)) {
 			if len(wrong) == 0 {
 				break
 			}
-			if s.sender.hasEnded() || time.Now().After(deadline) {
+			if s.sender.hasEnded() || time.Since(began) > s.simulation.patience() {
 				s.reject("in "+r.name, wrong)
 			}
-			<-time.After(poll)
+			<-time.After(max(poll, time.Since(began)/20))
 		}
 	}
 }
@@ -191,6 +251,7 @@ func (s *standing) awaitReplicas(checks ...func(*replica)) {
 // compareWithSingleRun checks that a single run changes only what the running commands were free to leave.
 func (s *standing) compareWithSingleRun() {
 	s.sender.kill()
+	s.simulation.stopLosing()
 	var before []tree
 	isBlocked := false
 	for _, r := range s.replicas {
@@ -203,7 +264,7 @@ func (s *standing) compareWithSingleRun() {
 	}
 	p := s.startMirror(false)
 	s.await(p, nil)
-	check.Equal(s.t, "the exit code of a single run", p.ProcessState.ExitCode(), 0)
+	check.Equal(s.t, "the exit code of a single run", p.exitCode, 0)
 	for i, r := range s.replicas {
 		after := r.settled(s.readDir(r.dir))
 		for _, name := range slices.Concat(names(before[i]), names(after)) {

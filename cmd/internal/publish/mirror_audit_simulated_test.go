@@ -27,6 +27,7 @@ func playAudit(t *testing.T, flags string, play func(*testing.T, *auditScene)) {
 		s.isLost = func() bool { return s.isLosing.Add(-1) >= 0 }
 		s.writeMany(4)
 		s.write("d/f", "in a directory")
+		hosttest.Chmod(t, filepath.Join(s.source, "d"), 0o755)
 		s.nas = s.start("nas", "receive DIR --archive "+flags)
 		s.p = s.start("p", "publish SRC --mirror --stay --log-level info")
 		time.Sleep(time.Minute)
@@ -58,7 +59,7 @@ func TestAStandingMirrorLeavesTheUsersChangesAlone(t *testing.T) {
 		hosttest.Chmod(t, s.copyOf("f2"), 0o600)
 		hosttest.Chmod(t, s.copyOf("d"), 0o700)
 		s.write("../f3", "hotfix")
-		s.start("fix", "publish "+filepath.Join(s.source, "../f3")+" --as run/f3 --expect nas").wantExit(t, 0)
+		s.start("fix", "publish "+filepath.Join(s.source, "../f3")+" --as run/f3 --expect nas --name p").wantExit(t, 0)
 		s.isLosing.Store(1)
 		s.write("f0", "missed")
 		time.Sleep(10 * time.Minute)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -66,7 +67,7 @@ func (s *publishScene) start(name, line string) *sceneHost {
 	h := &sceneHost{output: clitest.NewOutput(), exited: make(chan int, 10)}
 	h.Host = s.lan.Host(name, func(ctx context.Context, dir string) error {
 		h.dir.Store(&dir)
-		args := strings.Fields(line + " --insecure --name " + name)
+		args := slices.Insert(strings.Fields(line), 2, "--insecure", "--name", name) // The line may override that.
 		args[1] = strings.NewReplacer("DIR", dir, "SRC", s.source).Replace(args[1])
 		h.exited <- clitest.Run(transfer.WithLoss(ctx, s.isLost), args, strings.NewReader(""), h.output, h.output)
 		return nil

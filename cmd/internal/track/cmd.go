@@ -39,9 +39,11 @@ To take over a mirror that another program has made, pass --adopt once. Files in
 DST that are identical to their source then count as copies, so later changes
 replace or delete them.
 
-After a restart, the command catches up on changes and deletions, and resumes
-interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
-both SRC and DST. With --read-only or --mirror, only DST has a journal.
+Every few minutes, the command compares DST with SRC, and repairs any change
+that it has missed. After a restart, it catches up on changes and deletions, and
+resumes interrupted transfers. To do so, it keeps a journal in a .filemq
+subdirectory of both SRC and DST. With --read-only or --mirror, only DST has a
+journal.
 
 If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Without --mirror, replacing SRC does not

@@ -8,7 +8,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -17,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 )
@@ -185,7 +185,7 @@ func (t mirroredTree) match(ctx context.Context, originals []mirror.Original, is
 	isNamed, hasFound := map[string]bool{}, false
 	for _, o := range originals {
 		e := filemq.Entry{Path: path.Join(t.top, o.Name), SHA256: fileguard.Receipt{SHA256: o.SHA256}.Digest(), Modes: o.Modes}
-		e.ModTime = time.Unix(0, o.ModTime)
+		e.ModTime = framing.ParseFileTime(o.ModTime)
 		match := mirror.NoMatch
 		switch {
 		case !isValidOriginal(t.top, &o) || isNamed[e.Path] || hasFound || cmp.Or(err, ctx.Err()) != nil:

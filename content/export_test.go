@@ -52,6 +52,9 @@ func ReplacedDigest(ctx context.Context, c *Content, name string) (filemq.SHA256
 	return c.inboxOf(c.rightsOf(&zyre.Peer{})).replacedDigest(ctx, name)
 }
 
+// StoreOfInbox returns the store of c's inbox.
+func StoreOfInbox(c *Content) *dirstore.Store { return c.in }
+
 // PiecePort returns the port at which c serves pieces.
 func PiecePort(c *Content) uint16 { return c.host.Port() }
 

@@ -127,6 +127,6 @@ func (t mirroredTree) hasOnlyCopies(owner context.Context, dir string) bool {
 		if e.IsDir() {
 			return !ownsDir(dir + "/" + e.Name())
 		}
-		return !t.isOwnCopy(dir + "/" + e.Name())
+		return !t.isOwnCopy(t.senders.SpellingOf(dir + "/" + e.Name()))
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -37,7 +36,7 @@ type offer struct {
 	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
 	offeredModes
 	Dirs []offeredDir `json:"dirs,omitempty"`
-	// Time is the modification time, in nanoseconds since 1970. Only a publisher of a whole tree sends it.
+	// Time is the modification time: see framing.FileTime. Only a publisher of a whole tree sends it.
 	Time *int64 `json:"mtime,omitempty"`
 }
 
@@ -134,7 +133,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	}
 	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, c.dirs.ownModes(&is))), dirs, nil}
 	if c.isArchive() {
-		o.Time = new(is.ModTime.UnixNano())
+		o.Time = new(framing.FileTime(is.ModTime))
 	}
 	text, err := o.fit()
 	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
@@ -176,7 +175,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	copy(want.SHA256[:], digest)
 	want.Modes = o.modes()
 	if o.Time != nil {
-		want.ModTime = time.Unix(0, *o.Time)
+		want.ModTime = framing.ParseFileTime(*o.Time)
 	}
 	p, connected := c.node.Peer(from)
 	switch {

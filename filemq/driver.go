@@ -217,7 +217,7 @@ func (c *driver) note(n *engine.Note) {
 		return
 	}
 	level := slog.LevelInfo
-	if strings.HasPrefix(n.Text, verdict.ListTruncated) {
+	if n.IsWarning || strings.HasPrefix(n.Text, verdict.ListTruncated) {
 		level = slog.LevelWarn
 	}
 	c.log.LogAttrs(context.Background(), level, n.Text, slog.String("info", n.Info))

@@ -8,7 +8,6 @@ import (
 	"path"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -24,8 +23,8 @@ const maxGroupedSize = 64 << 10
 // commitFile gives a complete file its final name, and returns once it would survive a power cut. It
 // sets entry.ModTime to the file's time. isStored means that the file has its name, even after an error.
 func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) (isStored bool, err error) {
-	if t := entry.ModTime; isStorable(t) {
-		if err := s.setModTime(p, t); err != nil {
+	if t := entry.ModTime; !t.IsZero() {
+		if err := s.setModTime(p, t); err != nil && isUsual(t) { // Otherwise, checkTime reports it.
 			return false, err
 		}
 	}
@@ -83,8 +82,10 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	}
 	c.dir = dir
 	if st, err := s.stampAfterRename(c); err == nil { // otherwise, the file was already removed
-		c.entry.ModTime = time.Unix(0, st.mtime)
+		s.checkTime(name, c.entry.ModTime, st)
+		c.entry.ModTime = st.modTime()
 		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: isUnedited(st), isClaimed: !fileguard.IsASCII(name)}
+		c.record.tracking = s.trackingOf(c)
 		s.index.put(c.record)
 	}
 	s.noteCommit(c)

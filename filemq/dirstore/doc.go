@@ -22,6 +22,10 @@
 // A file is hashed again if its size, mtime, ctime or inode changes. On Windows, only size and
 // mtime are compared, so an edit that preserves both is not detected.
 //
+// On Linux, a write through a memory mapping changes those times only if its page was clean, so the Store starts
+// the writeback of a file before hashing it. Where the times can still miss a write, as on tmpfs, it hashes the
+// file again now and then, and after each Open.
+//
 // # Received files
 //
 // Files are downloaded into the subdirectory .filemq, where they are verified and flushed. They are

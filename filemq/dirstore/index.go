@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
 
@@ -24,10 +25,11 @@ var missing fileState
 
 // record is the state of one name: a file or a tombstone.
 type record struct {
-	entry   filemq.Entry
-	at      fileState
-	exact   bool // the digests are valid while at stays the same: see stamp.isFinal
-	growing bool // entry describes the first Size bytes of a file that is still being written
+	entry    filemq.Entry
+	at       fileState
+	exact    bool          // the digests are valid while at stays the same: see stamp.isFinal
+	tracking disk.Tracking // whether exact also holds for writes through a memory mapping
+	growing  bool          // entry describes the first Size bytes of a file that is still being written
 	// isClaimed means that the name has the spelling of a sender: see form.
 	isClaimed bool
 	rev       filemq.Revision
@@ -63,6 +65,8 @@ type index struct {
 	changed chan struct{}      // closed with the next change
 	isBatch bool               // see batch
 	journal *journal           // nil if the store is read-only
+
+	mayHaveUntracked bool // false if all records are disk.Tracked
 }
 
 // logged records that a name changed at a revision.
@@ -256,6 +260,7 @@ func (x *index) set(r *record) {
 		x.files++
 	}
 	x.size += r.size() - old.size()
+	x.mayHaveUntracked = x.mayHaveUntracked || r.tracking != disk.Tracked
 	x.noteForm(r)
 	x.records[path] = r
 	if old != nil && sameEntry(&old.entry, &r.entry) {

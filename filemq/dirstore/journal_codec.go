@@ -3,10 +3,11 @@ package dirstore
 import (
 	"encoding/binary"
 	"runtime"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // The store's own files are sequences of the frames of package appendfile. The first incomplete or
@@ -20,6 +21,7 @@ const (
 	isSure
 	hasTime
 	isClaimed
+	isTracked // Without it, as in the journals of 0.9.0, a digest may have missed a write through a memory mapping.
 )
 
 // appendRecord appends a record in the form
@@ -32,8 +34,8 @@ func appendRecord(b []byte, r *record) []byte {
 	if e.Deleted {
 		flags |= isDeleted
 	}
-	if r.exact {
-		flags |= isSure
+	if r.exact && r.tracking == disk.Tracked {
+		flags |= isSure | isTracked
 	}
 	if !e.ModTime.IsZero() {
 		flags |= hasTime
@@ -44,7 +46,7 @@ func appendRecord(b []byte, r *record) []byte {
 	b = append(b, flags)
 	b = appendString(b, e.Path)
 	if flags&hasTime != 0 {
-		b = binary.AppendVarint(b, e.ModTime.UnixNano())
+		b = binary.AppendVarint(b, framing.FileTime(e.ModTime))
 	}
 	if e.Deleted {
 		return b
@@ -69,12 +71,12 @@ var anyName = nameRules{windows: runtime.GOOS == "windows", all: true}
 func parseRecord(b []byte) (r *record, ok bool) {
 	in := input{b: b}
 	flags := in.byte()
-	r = &record{exact: flags&isSure != 0, isClaimed: flags&isClaimed != 0}
+	r = &record{exact: flags&isSure != 0 && flags&isTracked != 0, isClaimed: flags&isClaimed != 0}
 	e := &r.entry
 	e.Deleted = flags&isDeleted != 0
 	e.Path = in.string()
 	if flags&hasTime != 0 {
-		e.ModTime = time.Unix(0, in.varint())
+		e.ModTime = framing.ParseFileTime(in.varint())
 	}
 	if !e.Deleted {
 		e.Size = in.varint()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -26,7 +27,7 @@ func (s *Store) indexed(name string) (f hooks.Indexed[filemq.Entry], ok bool) {
 // unchanged implements hooks.Store.Unchanged. The lookup need not be confined: see hasStamp.
 func (s *Store) unchanged(name string) (filemq.SHA256, fs.FileInfo) {
 	r := s.index.get(name)
-	if r == nil || !r.exact || !r.at.stamp.hasChangeTime() {
+	if r == nil || !r.exact || r.tracking == disk.Postponed || !r.at.stamp.hasChangeTime() {
 		return filemq.SHA256{}, nil
 	}
 	info, err := os.Lstat(s.pathOf(name))
@@ -112,7 +113,8 @@ func (s *Store) recall(r *record) bool {
 
 // remember adds a file that has just been read to hooks.StoreConfig.Digests.
 func (s *Store) remember(r *record, info fs.FileInfo) {
-	if cache := hooks.Of(&s.cfg).Digests; cache != nil && r.exact && r.at.stamp.hasChangeTime() {
+	isLasting := r.exact && r.tracking == disk.Tracked && r.at.stamp.hasChangeTime() && framing.HoldsFileTime(info.ModTime())
+	if cache := hooks.Of(&s.cfg).Digests; cache != nil && isLasting {
 		cache.Remember(r.at.link, info, hooks.Digests{SHA1: r.entry.SHA1, SHA256: r.entry.SHA256})
 	}
 }

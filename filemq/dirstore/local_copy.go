@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"syscall"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -58,11 +57,10 @@ func (s *Store) commitCopy(c *pendingCommit) {
 	defer c.copy.Close() // it is flushed, or has failed
 	to := io.NewOffsetWriter(s.writerOf(c.copy), 0)
 	_, err := io.Copy(to, disk.Cancelable(c.ctx, io.NewSectionReader(c.part.file, 0, c.entry.Size)))
-	info, statErr := c.part.file.Stat()
-	c.err = cmp.Or(err, statErr)
-	if c.err == nil {
-		c.err = cmp.Or(s.files.root.Chtimes(copyName(name), time.Time{}, info.ModTime()), disk.Flush(c.copy))
+	if err == nil && !s.files.setTime(filepath.ToSlash(copyName(name)), c.entry.ModTime) && isUsual(c.entry.ModTime) {
+		err = errors.New("cannot set the modification time")
 	}
+	c.err = cmp.Or(err, disk.Flush(c.copy))
 	if c.err == nil {
 		c.isFlushed = true
 		s.commitInGroup(c)

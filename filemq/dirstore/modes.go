@@ -233,7 +233,7 @@ func (s *Store) changeFile(name string, info fs.FileInfo, rule disk.Copy) error 
 	s.change(name, info, rule)
 	r, had := s.index.get(name), stampOf(info)
 	if now, err := s.files.stamp(name); err == nil && r != nil && r.at.stamp == had && now.sameContent(had) && now.inode == had.inode {
-		s.index.put(&record{entry: r.entry, at: fileState{stamp: now}, exact: r.exact})
+		s.index.put(&record{entry: r.entry, at: fileState{stamp: now}, exact: r.exact, tracking: r.tracking})
 	}
 	return nil
 }

@@ -118,7 +118,7 @@ func (s *Store) claimFile(name string) {
 // moveRecord gives the record of a file another spelling, and claims it. The caller must hold names.
 func (s *Store) moveRecord(from, to string) {
 	r := s.index.get(from)
-	moved := &record{entry: r.entry, at: r.at, exact: r.exact, isClaimed: true}
+	moved := &record{entry: r.entry, at: r.at, exact: r.exact, tracking: r.tracking, isClaimed: true}
 	moved.entry.Path = to
 	s.index.put(&record{entry: filemq.Entry{Path: from, Deleted: true, ModTime: time.Now()}})
 	s.index.put(moved)

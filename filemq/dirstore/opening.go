@@ -109,7 +109,7 @@ func (s *Store) prepareOpening(ctx context.Context, dir string, has, wanted fs.F
 func (s *Store) closeBelow(top string, newcomers fs.FileMode, isClosed func(name string) bool) (blockers []string) {
 	// The scanner reports the directories that cannot be read.
 	_ = fs.WalkDir(s.files.root.FS(), top, func(name string, entry fs.DirEntry, err error) error {
-		switch {
+		switch name = s.claimedName(name); {
 		case err != nil || name == top:
 		case entry.IsDir():
 			if info, err := s.files.lstat(name); err != nil || info.Mode()&newcomers&enterBits == 0 {

@@ -12,6 +12,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
@@ -206,7 +208,7 @@ func (l *scanner) readSnapshot(ctx context.Context, name string, at fileState, r
 // read computes the digests of a file and publishes it. r is what was published.
 func (l *scanner) read(ctx context.Context, name string, at fileState, r *record) {
 	now := time.Now()
-	next := &record{entry: filemq.Entry{Path: name, ModTime: time.Unix(0, at.stamp.mtime)}, at: at, exact: at.stamp.isFinal(now)}
+	next := &record{entry: filemq.Entry{Path: name, ModTime: at.stamp.modTime()}, at: at, exact: at.stamp.isFinal(now)}
 	err := l.digestAndAnnounce(ctx, next, r)
 	switch {
 	case ctx.Err() != nil:
@@ -266,7 +268,7 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	defer file.Close() // opened read-only
 	if r.growing {
 		r.at.stamp = st
-		r.entry.ModTime = time.Unix(0, st.mtime)
+		r.entry.ModTime = st.modTime()
 	}
 	if st != r.at.stamp {
 		return errFileChanged
@@ -277,6 +279,9 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 // digestOpen is like digest, for an open file that had the stamp of r.
 func (s *Store) digestOpen(ctx context.Context, file *os.File, r *record, shared *sharedRead) (err error) {
 	st := r.at.stamp
+	if r.exact {
+		r.tracking = disk.TrackMappings(file, st.isRecent(time.Now()))
+	}
 	d := newDigester(st.size < sha1Below)
 	if shared != nil {
 		err = shared.read(ctx, d, file)
@@ -299,6 +304,9 @@ func (s *Store) digestOpen(ctx context.Context, file *os.File, r *record, shared
 	}
 	r.entry.Modes = s.announcedModes(info)
 	s.remember(r, info)
+	if !framing.HoldsFileTime(info.ModTime()) {
+		s.warnOfTime("only modification times from 1902 to 2485 can be copied", r.entry.Path, info.ModTime())
+	}
 	return nil
 }
 

@@ -60,7 +60,7 @@ func (s *Store) hashSmall(name string, file *os.File, at fileState) *record {
 	if at.stamp.size > maxGroupedSize || !at.stamp.isFinal(now) || !s.isOld(at, now) || s.index.get(name) != nil {
 		return nil
 	}
-	r := &record{entry: filemq.Entry{Path: name, ModTime: time.Unix(0, at.stamp.mtime)}, at: at, exact: true}
+	r := &record{entry: filemq.Entry{Path: name, ModTime: at.stamp.modTime()}, at: at, exact: true}
 	if !s.recall(r) && s.digestOpen(context.Background(), file, r, nil) != nil {
 		return nil // the scanner tries again, and reports the problem
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // stamp detects changes to a file without reading it. A write changes mtime and ctime; cp -p and
@@ -12,20 +13,23 @@ import (
 // ctime or inodes, these fields are 0, and an edit that preserves size and mtime is not detected.
 type stamp struct {
 	size   int64
-	mtime  int64 // Unix time, in nanoseconds
-	ctime  int64 // the same; 0 if the system has none
+	mtime  int64 // see framing.FileTime
+	ctime  int64 // Unix time, in nanoseconds; 0 if the system has none
 	inode  uint64
 	isLink bool // it is a symbolic link
 }
 
 func stampOf(info fs.FileInfo) stamp {
 	v := disk.VersionOf(info)
-	return stamp{size: v.Size, mtime: v.ModTime, ctime: v.ChangeTime, inode: v.Inode, isLink: info.Mode().Type() == fs.ModeSymlink}
+	return stamp{size: v.Size, mtime: framing.FileTime(info.ModTime()), ctime: v.ChangeTime, inode: v.Inode, isLink: info.Mode().Type() == fs.ModeSymlink}
 }
 
 func (s stamp) hasChangeTime() bool { return disk.Version{ChangeTime: s.ctime}.HasChangeTime() }
 
-// lastChange returns when the file last changed, by the clock of the file system.
+func (s stamp) modTime() time.Time { return framing.ParseFileTime(s.mtime) }
+
+// lastChange returns when the file last changed, by the clock of the file system. An mtime after 2262 is negative,
+// and does not count.
 func (s stamp) lastChange() time.Time { return time.Unix(0, max(s.mtime, s.ctime)) }
 
 // sameContent reports whether a file that stayed open still has the same content. It

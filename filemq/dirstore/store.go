@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
 )
 
 // Store implements filemq.Store for a directory. It is safe for concurrent use.
@@ -41,7 +42,9 @@ type Store struct {
 	commits  commitQueue
 	flushed  flushedDirs
 
-	hasAutoReserve bool // cfg.Room.Reserve was computed from the size of the disk
+	partTracking   disk.Tracking // that of a file from partDir
+	isFollowed     atomic.Bool   // Changes has been called
+	hasAutoReserve bool          // cfg.Room.Reserve was computed from the size of the disk
 
 	ready   chan struct{} // closed after the first scan
 	closed  <-chan struct{}
@@ -72,6 +75,8 @@ type Store struct {
 	round      *publishRound      // guarded by mu; the next one to end
 	isIdle     bool               // guarded by mu; all known files are published
 	changing   []string           // guarded by mu; see hooks.StoreStatus
+
+	timeWarnings loglimit.Limiter[string] // guarded by mu
 }
 
 var _ filemq.Store = (*Store)(nil)
@@ -207,6 +212,7 @@ func (s *Store) loadState() (err error) {
 	if err := s.loadJournal(s.files, journalName); err != nil {
 		return err
 	}
+	s.partTracking = disk.TrackMappings(s.index.journal.file, false)
 	s.loadModes()
 	if err := s.loadOwnedDirs(); err != nil {
 		return err
@@ -341,6 +347,7 @@ func (s *Store) Changes(ctx context.Context, after filemq.Revision) (filemq.Stat
 	if err := s.wait(ctx); err != nil {
 		return filemq.State{}, err
 	}
+	s.isFollowed.Store(true)
 	return s.index.changes(ctx, after, s.closed)
 }
 

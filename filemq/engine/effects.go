@@ -91,6 +91,8 @@ type Close struct {
 type Note struct {
 	Text string
 	Info string
+	// IsWarning means that the user should see it.
+	IsWarning bool
 }
 
 // Reset empties fx and keeps its memory.

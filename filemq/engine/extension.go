@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"strconv"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // The option of RFC 35, and the options and headers of this library.
@@ -25,6 +25,7 @@ const (
 	optionArchive  = "X-ARCHIVE"
 	optionMore     = "X-MORE"
 	optionChanging = "X-CHANGING"
+	optionTimes    = "X-TIMES"
 
 	optionResults  = "X-RESULTS"
 	optionStored   = "X-STORED"
@@ -32,7 +33,7 @@ const (
 	optionDeclined = "X-DECLINED"
 
 	headerSize   = "size"   // decimal, bytes
-	headerTime   = "mtime"  // decimal, nanoseconds since 1970
+	headerTime   = "mtime"  // decimal: see framing.FileTime
 	headerSHA1   = "sha1"   // hex
 	headerSHA256 = "sha256" // hex
 	headerAbort  = "abort"  // the file ends here and is incomplete
@@ -57,7 +58,7 @@ const piecesEarly = "2"
 func headersOf(e *Entry) (h wire.Hash) {
 	h.Add(headerSize, strconv.FormatInt(e.Size, 10))
 	if !e.ModTime.IsZero() {
-		h.Add(headerTime, strconv.FormatInt(e.ModTime.UnixNano(), 10))
+		h.Add(headerTime, strconv.FormatInt(framing.FileTime(e.ModTime), 10))
 	}
 	if !e.SHA1.IsZero() {
 		h.Add(headerSHA1, e.SHA1.String())
@@ -79,7 +80,7 @@ func announced(h *wire.Hash) Entry {
 			}
 		case headerTime:
 			if n, err := strconv.ParseInt(short(value), 10, 64); err == nil {
-				e.ModTime = time.Unix(0, n)
+				e.ModTime = framing.ParseFileTime(n)
 			}
 		case headerSHA1:
 			decode(e.SHA1[:], value)

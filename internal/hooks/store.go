@@ -44,7 +44,8 @@ type Store[Entry, Digest any] struct {
 	SnapshotOf func(ctx context.Context, isWanted func(name string, isUntouched bool) bool) (entries []Entry, revision uint64, err error)
 
 	// Unchanged returns the digest of a file if its size, inode and both times are as they were when it was
-	// hashed. Otherwise, and if it has no change time, the FileInfo is nil.
+	// hashed. Otherwise, and if it has no change time, the FileInfo is nil. On tmpfs, it can miss a write through
+	// a memory mapping until the store reads the file again.
 	Unchanged func(name string) (Digest, fs.FileInfo)
 
 	// Reread makes the store forget the digest of a file, and read it again, because it has changed without

@@ -22,11 +22,15 @@ import (
 const indexDir = "zyre/digests-1"
 
 // The record of a file contains its disk.Version, its SHA-1 and its SHA-256. A stored index is a sequence of
-// frames, each with a record followed by the path.
+// frames: one with indexHeader, and then each record followed by its path.
 const (
 	versionSize = 32
 	recordSize  = versionSize + 20 + 32
 )
+
+// indexHeader is missing from an index of 0.9.0 or 0.8.0, whose digests may have missed writes through a memory
+// mapping. Those releases take it for the end of the index.
+const indexHeader = "tracks mappings"
 
 // A digestIndex implements hooks.DigestCache for the directories of one command. Losing it costs only time.
 type digestIndex struct {
@@ -55,11 +59,19 @@ func loadIndex(dirs []string) *digestIndex {
 	}
 	x.path = filepath.Join(cache, mirror.Tag(all))
 	rest, _ := disk.ReadFile(x.path) // Without it, the files are read.
+	rest, hasHeader := bytes.CutPrefix(rest, headerFrame())
+	if !hasHeader {
+		return x
+	}
 	for body, ok := appendfile.ParseFrame(rest); ok && len(body) > recordSize; body, ok = appendfile.ParseFrame(rest) {
 		x.records[string(body[recordSize:])] = body[:recordSize]
 		rest = rest[appendfile.FrameHeadSize+len(body):]
 	}
 	return x
+}
+
+func headerFrame() []byte {
+	return appendfile.AppendFrame(nil, func(b []byte) []byte { return append(b, indexHeader...) })
 }
 
 func appendVersion(b []byte, info fs.FileInfo) []byte {
@@ -116,7 +128,7 @@ func (x *digestIndex) takeUnsaved(listed iter.Seq2[string, fs.FileInfo]) (frames
 	if len(x.unsaved) == 0 {
 		return nil
 	}
-	frames = []byte{}
+	frames = headerFrame()
 	kept := make(map[string][]byte, len(x.records))
 	for path, info := range listed {
 		record, isNew := x.unsaved[path]

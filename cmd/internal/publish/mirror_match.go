@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -58,7 +59,7 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 			stat = os.Lstat
 		}
 		if info, err := stat(filepath.Join(tree.Dir, filepath.FromSlash(o.Name))); err == nil {
-			o.ModTime = info.ModTime().UnixNano()
+			o.ModTime = framing.FileTime(info.ModTime())
 			o.Modes = disk.WithParentModes(tree.name+"/"+o.Name, disk.FileModes(disk.AccessOf(info)), modeOf)
 			all = append(all, o)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // A reserve contains the files of a single --mirror run whose digests are known without reading them. They are
@@ -121,7 +122,7 @@ func (m *mirrorRun) releaseAll(ctx context.Context) {
 
 // isCopiedAs reports whether sending f would change nothing about c.
 func (f *reservedFile) isCopiedAs(c *mirror.Copy) bool {
-	isSame := c.State == mirror.Intact && c.SHA256 == f.sha256 && c.ModTime == f.info.ModTime().UnixNano()
+	isSame := c.State == mirror.Intact && c.SHA256 == f.sha256 && c.ModTime == framing.FileTime(f.info.ModTime())
 	return isSame && (f.target != "" || hasModeOf(c, disk.AccessOf(f.info), 0o600&c.Mode)) // An adopted file may be read-only.
 }
 

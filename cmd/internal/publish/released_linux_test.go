@@ -18,13 +18,17 @@ import (
 
 // The sample is from the archive of release 0.8.0 in cmd/zyre/testdata/stored. Never rewrite it. No copy of a file
 // has the original's inode and change time, so the test supplies those from the archive's output/mirror-stat.
-func TestReleasedDigestCacheOpens(t *testing.T) {
+func TestReleasedDigestCacheIsNotTrusted(t *testing.T) {
 	const (
 		modified = 1798985753_481267422
 		changed  = 1798989353_477806130
 	)
 	dirs := []string{t.TempDir()}
-	hosttest.WriteFile(t, loadIndex(dirs).path, string(check.Must(os.ReadFile("testdata/digests-daa147d"))))
+	sample := string(check.Must(os.ReadFile("testdata/digests-daa147d")))
+	hosttest.WriteFile(t, loadIndex(dirs).path, sample)
+	check.Equal(t, "records that may have missed a write through a mapping", len(loadIndex(dirs).records), 0)
+
+	hosttest.WriteFile(t, loadIndex(dirs).path, string(headerFrame())+sample) // The records have the same format.
 	x := loadIndex(dirs)
 	inodes := map[string]uint64{"kept": 9981272, "deleted": 9981273}
 	check.Equal(t, "records", len(x.records), len(inodes))

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // noteOutdated records the versions that the journal of src lists, but that Source has already replaced.
@@ -29,7 +30,7 @@ func (t *Mirror) noteOutdated(ctx context.Context, src filemq.Source, dst *track
 
 // describes reports whether an entry has the size and the time of a file.
 func describes(e *filemq.Entry, info fs.FileInfo) bool {
-	return e.Size == info.Size() && e.ModTime.Equal(info.ModTime())
+	return e.Size == info.Size() && framing.FileTime(e.ModTime) == framing.FileTime(info.ModTime())
 }
 
 // listSource returns the unsettled files of Source. It lists unreadable directories and unsupported names

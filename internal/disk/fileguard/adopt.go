@@ -74,7 +74,7 @@ func (m *Mirror) hasOthers(ctx context.Context, dir string) bool {
 	entries, err := fs.ReadDir(m.root.FS(), dir)
 	isForeign := func(e fs.DirEntry) bool {
 		if !e.IsDir() {
-			return !m.owns(m.SpellingOf(dir+"/"+e.Name()))
+			return !m.owns(m.SpellingOf(dir + "/" + e.Name()))
 		}
 		_, isExclusive := m.Hooks.OwnsDir(ctx, dir+"/"+e.Name())
 		return !isExclusive

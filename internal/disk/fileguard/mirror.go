@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -129,7 +130,7 @@ func (m *Mirror) inspect(ctx context.Context, r Receipt, c *mirror.Copy) {
 }
 
 func describe(c *mirror.Copy, info fs.FileInfo) {
-	c.ModTime = info.ModTime().UnixNano()
+	c.ModTime = framing.FileTime(info.ModTime())
 	c.Mode = int64(info.Mode().Perm())
 	c.Group = int64(disk.AccessOf(info).Group)
 }

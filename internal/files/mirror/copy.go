@@ -25,7 +25,7 @@ type Copy struct {
 	SHA256 string // the digest of what was delivered, in hex
 
 	// These are set for Intact and Directory.
-	ModTime int64 // Unix time, in nanoseconds
+	ModTime int64 // see framing.FileTime
 	Mode    int64 // permission bits
 	Group   int64
 	Allowed int64 // the permission bits that the receiver's umask allows

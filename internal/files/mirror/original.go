@@ -21,7 +21,7 @@ const (
 type Original struct {
 	Name    string `json:"name"`             // as in a Copy
 	SHA256  string `json:"sha256,omitempty"` // in hex; empty for a directory
-	ModTime int64  `json:"time,omitempty"`   // Unix time, in nanoseconds
+	ModTime int64  `json:"time,omitempty"`   // see framing.FileTime
 	Modes   string `json:"modes,omitempty"`  // as in a filemq.Entry; those of its parents are optional
 	// WasUndecided asks only whether a file has been adopted since it was first named.
 	WasUndecided bool `json:"again,omitempty"`

@@ -1,0 +1,170 @@
+package dirstore
+
+import (
+	"crypto/sha256"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+// ordinaryDisk returns a directory on a file system such as ext4.
+func ordinaryDisk(t *testing.T) string {
+	dir := t.TempDir()
+	file := check.Must(os.Open(dir))
+	defer file.Close()
+	if !disk.KeepsChangeTime(file) {
+		t.Skip("TMPDIR is not on ext4, XFS, Btrfs or F2FS")
+	}
+	return dir
+}
+
+func tmpfs(t *testing.T) string {
+	dir := filepath.Join(t.TempDir(), "tmpfs")
+	mountAt(t, dir, "none", "tmpfs", 0, "")
+	return dir
+}
+
+func overlayOn(t *testing.T, base string) string {
+	hosttest.WriteFiles(t, base, "lower/.keep", "upper/.keep", "scratch/.keep")
+	mountAt(t, base+"/all", "none", "overlay", 0, "lowerdir="+base+"/lower,upperdir="+base+"/upper,workdir="+base+"/scratch")
+	t.Cleanup(func() { _ = os.Chmod(filepath.Join(base, "scratch", "work"), 0o700) }) // The kernel creates it without permissions.
+	return base + "/all"
+}
+
+// mapFile maps the file "file", which it fills with "draft". It closes the descriptor, as many C programs do.
+func mapFile(t *testing.T, dir string) []byte {
+	write(t, dir, "file", "empty")
+	file := check.Must(os.OpenFile(filepath.Join(dir, "file"), os.O_RDWR, 0))
+	defer file.Close()
+	mapping := check.Must(syscall.Mmap(int(file.Fd()), 0, 5, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED))
+	t.Cleanup(func() { check.NoError(t, syscall.Munmap(mapping)) })
+	copy(mapping, "draft")
+	return mapping
+}
+
+// awaitDigest waits until the store has the final digest of "file" with this content.
+func awaitDigest(t *testing.T, s *Store, text string) (r *record) {
+	t.Helper()
+	check.Eventually(t, "the store has read "+text, func() bool {
+		r = s.index.get("file")
+		return r != nil && r.exact && r.entry.SHA256 == sha256.Sum256([]byte(text))
+	})
+	return r
+}
+
+// countingCache counts the digests that it is asked to remember.
+type countingCache struct{ remembered atomic.Int32 }
+
+func (*countingCache) Recall(string, fs.FileInfo) (hooks.Digests, bool) {
+	return hooks.Digests{}, false
+}
+func (c *countingCache) Remember(string, fs.FileInfo, hooks.Digests) { c.remembered.Add(1) }
+func (*countingCache) Forget(string)                                 {}
+
+func TestAnEditThroughAMappingIsNoticedByTheNextStore(t *testing.T) {
+	long.Only(t)
+	if ranInNamespace(t) {
+		return
+	}
+	for name, row := range map[string]struct {
+		dir  string
+		want disk.Tracking
+	}{
+		"disk":    {ordinaryDisk(t), disk.Tracked},
+		"tmpfs":   {tmpfs(t), disk.Untrackable},
+		"overlay": {overlayOn(t, ordinaryDisk(t)), disk.Postponed},
+	} {
+		cfg, cache := quick(row.dir), &countingCache{}
+		hooks.Of(&cfg).Digests = cache
+		mapping := mapFile(t, row.dir)
+		s := open(t, cfg)
+		check.Equal(t, name, awaitDigest(t, s, "draft").tracking, row.want)
+		check.Equal(t, name+": the digest is cached", cache.remembered.Load() > 0, row.want == disk.Tracked)
+		if _, info := s.unchanged("file"); row.want == disk.Postponed && info != nil {
+			t.Errorf("%s: the digest is trusted too early", name)
+		}
+		check.NoError(t, s.Close())
+		copy(mapping, "final")
+		awaitDigest(t, open(t, cfg), "final")
+	}
+}
+
+func TestAnOldFileIsTrackedByWritingItBack(t *testing.T) {
+	long.Only(t)
+	if ranInNamespace(t) {
+		return
+	}
+	for dir, want := range map[string]disk.Tracking{
+		ordinaryDisk(t): disk.Tracked, overlayOn(t, ordinaryDisk(t)): disk.Tracked, overlayOn(t, tmpfs(t)): disk.Untrackable,
+	} {
+		mapping := mapFile(t, dir)
+		file := check.Must(os.Open(dir + "/file"))
+		before := check.Must(statDirect(dir + "/file"))
+		check.Eventually(t, "the clock has ticked", func() bool { return before.isFinal(time.Now()) })
+		check.Equal(t, dir, disk.TrackMappings(file, false), want)
+		check.NoError(t, file.Close())
+		copy(mapping, "final")
+		if want == disk.Tracked && check.Must(statDirect(dir+"/file")) == before {
+			t.Errorf("%s: a write has changed no time", dir)
+		}
+	}
+}
+
+func TestARunningStoreReadsUntrackableFilesAgain(t *testing.T) {
+	long.Only(t)
+	if ranInNamespace(t) {
+		return
+	}
+	cfg := quick(tmpfs(t))
+	cfg.NoWatch = true
+	mapping := mapFile(t, cfg.Dir)
+	s := open(t, cfg)
+	awaitDigest(t, s, "draft")
+	check.Must(s.Changes(t.Context(), 1)) // as a server does
+	copy(mapping, "final")
+	awaitDigest(t, s, "final")
+
+	check.NoError(t, deliver(t, s, "copy", nil))
+	check.Equal(t, "a received file", s.index.get("copy").tracking, disk.Untrackable)
+}
+
+func TestAPostponedFileIsReadAgainOnceItIsOld(t *testing.T) {
+	long.Only(t)
+	s := open(t, scanOnceConfig(ordinaryDisk(t)))
+	check.Must(s.Snapshot(t.Context()))
+	write(t, s.cfg.Dir, "file", "final")
+	at := check.Must(s.stat("file"))
+	for _, text := range []string{"final", "draft"} {
+		l := newScanner(s, check.Must(mounts.Open(s.cfg.Dir)))
+		l.rechecks = rechecks{}
+		r := &record{entry: filemq.Entry{Path: "file", SHA256: sha256.Sum256([]byte(text))}, at: at, exact: true, tracking: disk.Postponed}
+		s.index.put(r)
+		l.recheckUntracked(t.Context(), time.Now())
+		check.Equal(t, "a recent file is left alone", s.index.get("file") == r, true)
+		l.recheckUntracked(t.Context(), time.Now().Add(24*time.Hour))
+		_, isPending := l.pending["file"]
+		_, info := s.unchanged("file")
+		check.Equal(t, text+" is trusted, or to be published", []bool{info != nil, isPending}, []bool{text == "final", text == "draft"})
+	}
+}
+
+func TestAJournalThatHasNotTrackedMappingsIsNotTrusted(t *testing.T) {
+	body := appendRecord(nil, &record{entry: filemq.Entry{Path: "file"}, exact: true})
+	r, _ := parseRecord(body)
+	check.Equal(t, "today's record is exact", r.exact, true)
+	body[0] &^= isTracked
+	r, ok := parseRecord(body)
+	check.Equal(t, "a record of 0.9.0 is valid, and exact", []bool{ok, r.exact}, []bool{true, false})
+}

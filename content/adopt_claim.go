@@ -44,11 +44,12 @@ func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
 	err := fs.WalkDir(t.senders.Root().FS(), t.top, func(name string, e fs.DirEntry, err error) error {
 		key := norm.NFC.String(name) // The disk may have normalized it.
 		c.unnamed[key] = false
-		c.isOwner = c.isOwner || (ownsTree && strings.HasPrefix(t.senders.Get(name).Mirror, t.mirror.Tag))
+		isLate := t.rights.c.adoptions.isLate(name)
+		c.isOwner = c.isOwner || (ownsTree && !isLate && strings.HasPrefix(t.senders.Get(name).Mirror, t.mirror.Tag))
 		switch isUnreadable := err != nil; {
 		case isUnreadable: // It must not pass for empty.
 			visible = append(visible, key+"/")
-		case e.IsDir(), t.rights.c.adoptions.isLate(name):
+		case e.IsDir(), isLate:
 		case treeentry.IsHidden(name):
 			hidden = append(hidden, key)
 		default:

@@ -323,7 +323,9 @@ func TestAMirrorKeepsItsOwnTreeHoweverManyFilesTheUserHasAdded(t *testing.T) {
 	l.must(l.deliver(l.ann, "tree/a", "a", ""))
 	hosttest.WriteFiles(t, l.path("tree"), "b", "c")
 	l.restart("tree")
-	l.match(l.begin(l.bob, mirror.Adopts), "a=a", true, refused)
+	check.Must(hooks.Of(l.Content).Inbox.Mirror(l.bob.ID(), curve.Key{}, hooks.File{Name: "other"})).SetDisks(mirror.Disks{".": mirror.Tag("/")})
+	l.must(l.deliver(l.bob, "tree/late", "late", ""))
+	l.match(l.begin(l.bob, mirror.Adopts), "a=a late=late", true, refused)
 	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
 }
 

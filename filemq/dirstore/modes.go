@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -251,8 +252,28 @@ func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
 		}
 		rule.Dir = disk.AccessOf(dir)
 	}
-	_, err := rule.Apply(disk.Named{Root: s.files.root, Name: filepath.FromSlash(name)}, has)
-	s.warnOfChmod(name, err)
+	s.warnOfChmod(name, s.applyTo(name, info, &rule))
+}
+
+// applyTo applies a rule to the entry that info describes, unless that has been replaced. Whoever can write to its
+// directory could otherwise put a link there, and redirect the change.
+func (s *Store) applyTo(name string, info fs.FileInfo, rule *disk.Copy) error {
+	file, err := s.files.finder.OpenFile(name, os.O_RDONLY|nonblock, 0)
+	switch {
+	case errors.Is(err, fs.ErrPermission): // It may be write-only.
+		_, err = rule.Apply(disk.Named{Root: s.files.root, Name: filepath.FromSlash(name)}, disk.AccessOf(info))
+		return err
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fileguard.ErrLink):
+		return nil
+	case err != nil:
+		return err
+	}
+	defer file.Close() // opened read-only
+	opened, err := file.Stat()
+	if err == nil && os.SameFile(info, opened) {
+		_, err = rule.Apply(file, disk.AccessOf(opened))
+	}
+	return err
 }
 
 // mustVerify reports whether a file must be read before it gets modes, because it has changed since its record. A new

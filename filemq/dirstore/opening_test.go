@@ -4,6 +4,7 @@ package dirstore
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -116,5 +117,18 @@ func TestADirectoryWaitsForACopyWithHardLinks(t *testing.T) {
 			end(l)
 			l.want(map[string]string{"d": openedDir, "snapshot": openCopy})
 		})
+	}
+}
+
+func TestAChangeOfModeDoesNotFollowALinkThatReplacesTheFile(t *testing.T) {
+	for _, link := range []func(string, string) error{os.Symlink, os.Link} {
+		l := newOpeningLab(t)
+		t.Chdir(filepath.Join(l.dir, "d"))
+		seen := check.Must(os.Lstat("a"))
+		check.NoError(t, errors.Join(os.Rename("a", "moved"), link("b", "a")))
+		l.s.names.Lock()
+		l.s.change("d/a", seen, disk.Copy{Source: disk.Access{Mode: 0o666, Group: disk.AnyGroup}})
+		l.s.names.Unlock()
+		l.want(map[string]string{"d/b": openCopy})
 	}
 }

@@ -30,9 +30,9 @@ your files to DIR/.filemq/aside.
 
 --archive accepts hidden files and symbolic links, and lets a mirror delete its
 unmodified copies. Such a tree can contain hooks that run when you use it.
---adopt gives an existing tree to the first sender that mirrors it, which can
-then replace or delete the identical files. Without --from or a roster, that
-sender can be any node in the mesh.
+--adopt gives an existing tree to the first mirror that has most of its paths,
+which can then replace or delete the identical files. Without --from or a
+roster, that can be any node in the mesh.
 
 COMMAND, --archive and --from need a secure mesh: see "zyre roster --help".
 
@@ -135,7 +135,7 @@ func NewReceive() *cobra.Command {
 func (r *Receiver) addFlags(fs *pflag.FlagSet) {
 	cli.DurationVar(fs, &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
 	fs.IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
-	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first sender that mirrors it; may be repeated")
+	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first mirror with most of its paths; may be repeated")
 	fs.StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(fs, &r.Drain.Limit)
 }

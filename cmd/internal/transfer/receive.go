@@ -27,7 +27,7 @@ type Receiver struct {
 	Drain    execute.Drain    // how long a running Command may take after Run is canceled
 	// VersionFile, if not empty, contains the version that the device is running.
 	VersionFile string
-	// Adopt lists the top directories that go to the first sender that mirrors them. OnAdopt, which is then
+	// Adopt lists the top directories that go to the first mirror with most of their paths. OnAdopt, which is then
 	// needed, reports that sender.
 	Adopt   []string
 	OnAdopt func(name, sender string)

@@ -166,7 +166,7 @@ func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, is
 	}
 	matches, adopted, err = t.match(ctx, slices.Concat(earlier, originals), isLast)
 	if asksAgain := t.rights.makeTrees().hasIdentity.Load(); !asksAgain && len(earlier) > 0 {
-		t.listAgain() // Otherwise, release 0.9.0 would send the undecided files.
+		t.listAgain(ctx) // Otherwise, release 0.9.0 would send the undecided files.
 	}
 	return matches[len(earlier):], adopted, err
 }

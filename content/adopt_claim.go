@@ -36,7 +36,7 @@ type claimKey struct{ top, sender string }
 func (c *claim) isProven() bool { return c.isOwner || c.voters == 0 || 2*c.named > c.voters }
 
 // newClaim reads the tree. As in mirror.Plan.Loss, hidden files count only if there are no others: two unrelated
-// repositories have much of .git in common, and two clones may have little.
+// repositories have much of .git in common, and two clones may have little. The same applies to what cannot be sent.
 func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
 	c := &claim{unnamed: map[string]bool{}}
 	var visible, hidden []string
@@ -50,7 +50,7 @@ func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
 		case isUnreadable: // It must not pass for empty.
 			visible = append(visible, key+"/")
 		case e.IsDir(), isLate:
-		case treeentry.IsHidden(name):
+		case treeentry.IsHidden(name), !t.canBeSent(name, e):
 			hidden = append(hidden, key)
 		default:
 			visible = append(visible, key)
@@ -65,6 +65,11 @@ func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
 	}
 	c.voters = len(visible)
 	return c, err
+}
+
+// canBeSent reports whether a file or link is of a kind that a sender would name.
+func (t mirroredTree) canBeSent(name string, e fs.DirEntry) bool {
+	return e.Type().IsRegular() || (e.Type() == fs.ModeSymlink && !t.leadsOutside(name))
 }
 
 // add counts the originals of one request.

@@ -207,6 +207,7 @@ func TestAFileWithTheRightContentIsNotRewritten(t *testing.T) {
 func TestALinkOutOfAnAdoptedTreeIsNotMovedAside(t *testing.T) {
 	l := newAdoptionLab(t)
 	hosttest.Symlink(t, "/usr/bin/python3", l.path("tree/python"))
+	hosttest.Symlink(t, "../..", l.path("tree/up"))
 	hosttest.Symlink(t, "a", l.path("tree/inner"))
 	l.close()
 	opt := archiving(l.inbox)
@@ -346,4 +347,21 @@ func TestASenderChangesNothingInItsOwnSource(t *testing.T) {
 	check.Equal(t, "another directory is the source", tree.IsSource(disk.Identity(t.TempDir())), false)
 	l.must(l.deliver(l.ann, "tree/a", "new", ""))
 	check.Equal(t, "the copy", hosttest.Tree(t, l.path("tree")), "a=new b=b d/c=d/c")
+}
+
+func TestAnAdoptionLeavesTheGroupItsWriteAccess(t *testing.T) {
+	l := newAdoptionLab(t)
+	hosttest.Chmod(t, l.path("tree"), 0o775)
+	hosttest.Chmod(t, l.path("tree/d"), os.ModeSticky|0o777)
+	l.restart("tree")
+	tree := l.handOver(l.ann)
+	l.match(tree, "d/c=d/c", false, "+")
+	const elsewhere = ":54321" // The group has another ID at the sender.
+	_, _, err := tree.Match(t.Context(), []mirror.Original{{Name: "d", Modes: "755/"}, {Name: ".", Modes: "775" + elsewhere + "/"}}, true)
+	l.must(err)
+	hosttest.WantModes(t, l.inbox, map[string]string{"tree": "drwxrwxr-x", "tree/d": "dtrwxr-xr-x"})
+	for c := range tree.Copies(t.Context(), nil) {
+		listed := check.Must(mirror.ParseCopy(string(c.Append(nil))))
+		check.Equal(t, c.Name+" is listed as adopted", listed.IsAdopted, true)
+	}
 }

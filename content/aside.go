@@ -66,11 +66,16 @@ var errHostsLink = errtext.New("a link that leads out of the adopted directory s
 // isHostsLink reports whether a name is that of the user's link from an adopted tree to the rest of this host, such as the
 // interpreter of a virtualenv. The sender may have the same link, and send a file only because it cannot send that.
 func (b *inbox) isHostsLink(name string) bool {
+	return b.senders.Get(name).Sender == "" && hooks.Of(b.Store).Limit(name).IsAdopted && b.leadsOutside(name)
+}
+
+// leadsOutside reports whether a name is that of a link that may leave its top directory.
+func (b *inbox) leadsOutside(name string) bool {
 	target, err := b.senders.Root().Readlink(filepath.FromSlash(name))
-	if err != nil || b.senders.Get(name).Sender != "" || !hooks.Of(b.Store).Limit(name).IsAdopted {
+	if err != nil {
 		return false
 	}
-	top, _ := topOf(name) // An adopted tree has one.
+	top, _ := topOf(name) // Without one, nothing is inside.
 	_, isInside := treeentry.Resolve(top, name, filepath.ToSlash(target))
 	return !isInside
 }

@@ -13,21 +13,29 @@ import (
 // A neededFile is missing from the inbox, although a subscription to the peer may have listed it as consumed.
 type neededFile struct {
 	peer zyre.ID
-	name string // empty if the subscription must be renewed regardless
+	name string
+	done chan struct{} // if not nil, the subscription must be renewed regardless of name; closed when it has been dropped
 }
 
 // requestAgain has the sender send a file that was delivered and removed, unless it counts as installed.
 func (b *inbox) requestAgain(ctx context.Context, name string) {
 	if r := b.senders.Get(name); b.isGated() && b.senders.Missing(name) && !b.isConsumed(ctx, r) {
-		b.rights.c.needed.Store(neededFile{b.rights.peer.ID, name}, true)
+		b.rights.c.needed.Store(neededFile{peer: b.rights.peer.ID, name: name}, true)
 		b.rights.c.recheckSoon()
 	}
 }
 
-// listAgain makes the inbox tell the sender again which files it has.
-func (b *inbox) listAgain() {
-	b.rights.c.needed.Store(neededFile{peer: b.rights.peer.ID}, true)
-	b.rights.c.recheckSoon()
+// listAgain makes the inbox tell the sender again which files it has. It returns once the old subscription is
+// closing, so that the caller can keep that from interrupting a transfer.
+func (b *inbox) listAgain(ctx context.Context) {
+	c, done := b.rights.c, make(chan struct{})
+	c.needed.Store(neededFile{peer: b.rights.peer.ID, done: done}, true)
+	c.recheckSoon()
+	select {
+	case <-done:
+	case <-ctx.Done():
+	case <-c.ctx.Done():
+	}
 }
 
 // dropStaleSubscriptions disconnects from the servers that were told that the inbox has a needed file.
@@ -37,9 +45,12 @@ func (c *Content) dropStaleSubscriptions() {
 		c.needed.Delete(key)
 		needed := key.(neededFile)
 		for id, s := range c.publishers {
-			if _, wasListed := s.rights.consumed.Load(needed.name); (wasListed || needed.name == "") && id.peer == needed.peer {
+			if _, wasListed := s.rights.consumed.Load(needed.name); (wasListed || needed.done != nil) && id.peer == needed.peer {
 				c.disconnect(context.Background(), id)
 			}
+		}
+		if needed.done != nil {
+			close(needed.done)
 		}
 	}
 }

@@ -61,3 +61,21 @@ func TestTrackOnceGivesUp(t *testing.T) {
 	hosttest.WriteFile(t, dst+"/f/mine", "x")
 	wantMirror(t, src, dst, "", 1, "f/mine=x", "could not copy 1 file")
 }
+
+func TestAnAdoptionChangesNoOtherNameOfAFile(t *testing.T) {
+	t.Parallel()
+	src, dst, snapshot := t.TempDir(), t.TempDir(), t.TempDir()
+	for _, dir := range []string{src, dst} {
+		hosttest.WriteFiles(t, dir, "mode", "time")
+	}
+	hosttest.Chmod(t, src+"/mode", 0o700)
+	check.NoError(t, os.Chtimes(src+"/time", time.Time{}, time.Unix(1e9, 0)))
+	for _, name := range []string{"/mode", "/time"} {
+		check.NoError(t, os.Link(dst+name, snapshot+name))
+	}
+	mode, written := hosttest.Mode(snapshot+"/mode"), check.Must(os.Stat(snapshot+"/time")).ModTime()
+	clitest.TrackOnce(t, 0, src, dst, "--archive", "--adopt")
+	check.Equal(t, "the mode of the copy", hosttest.Mode(dst+"/mode"), "-rwx------")
+	check.Equal(t, "the mode of its other name", hosttest.Mode(snapshot+"/mode"), mode)
+	check.Equal(t, "the time of the other name", check.Must(os.Stat(snapshot+"/time")).ModTime(), written)
+}

@@ -19,7 +19,7 @@ import (
 
 const (
 	closedCopy, openCopy = "-rw-------", "-rw-r--r--"
-	closedDir, openedDir   = "drwx------", "drwxr-xr-x"
+	closedDir, openedDir = "drwx------", "drwxr-xr-x"
 )
 
 // An openingLab is a store with the private directory d, which contains the readable, empty copies a, b and sub/c.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,6 +18,7 @@ func (r *Reporter) reportStatus(quit <-chan struct{}) {
 			return
 		case <-tick.C:
 		}
+		virtual.AwaitResume(r.network)
 		switch s := r.Stats(); {
 		case !r.On():
 			return

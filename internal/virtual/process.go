@@ -67,6 +67,16 @@ func Skew(n Network) time.Duration {
 	return 0
 }
 
+// AwaitResume blocks while a simulation has paused the process of a network. Timers cannot be paused, so
+// those whose work a peer could notice call it first. The caller must not hold a lock.
+func AwaitResume(n Network) {
+	if p, ok := processOf(n); ok {
+		if pausable, ok := p.Network.(interface{ AwaitResume() }); ok {
+			pausable.AwaitResume()
+		}
+	}
+}
+
 // Now reads the wall clock of a network's host. Use it for times that are stored, sent or
 // shown, and time.Now for durations and deadlines.
 func Now(n Network) time.Time { return time.Now().Add(Skew(n)) }

@@ -33,8 +33,9 @@ func (s *socket) open(p *Process, addr netip.AddrPort) {
 	s.writers.L = &s.net.mu
 }
 
-// check returns an error if the socket is closed or the deadline of w has passed.
+// check returns an error if the socket is closed or the deadline of w has passed. It blocks while the process is paused.
 func (s *socket) check(w *waiters) error {
+	s.process.awaitResume()
 	switch {
 	case s.closed:
 		return net.ErrClosed

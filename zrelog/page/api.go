@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // The JSON API under /api/v1/. Times are in Unix milliseconds.
 //
 //	about                 summary of the stored log
-//	mesh?at=              the nodes and their states at that time (default: now)
+//	mesh?at=&without=     the nodes and their states at that time (default: now); without is
+//	                      the ID of a node to ignore if it is missing, and may be repeated
 //	happenings?from=&to=&only=&text=
 //	                      merged events, newest first; only is "problems", "log", or
 //	                      "notable", which omits the log lines below a warning
@@ -110,5 +112,13 @@ func (p *Page) mesh(ctx context.Context, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.history.view(ctx, at)
+	var dismissed []zre.ID
+	for _, text := range valuesOf(r, "without") {
+		id, err := zre.ParseID(text)
+		if err != nil {
+			return nil, badRequest{fmt.Errorf("without=%.40q: expected a node's ID", text)}
+		}
+		dismissed = append(dismissed, id)
+	}
+	return p.history.view(ctx, at, dismissed...)
 }

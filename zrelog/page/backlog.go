@@ -37,6 +37,7 @@ func (id *recordID) isBackdated() bool {
 type arrival struct {
 	id     recordID
 	change story.Change
+	delay  int64 // how long it has waited on its way; see clocks
 }
 
 // A backlog holds new changes until the next request, so that storing never waits for a story.
@@ -52,7 +53,7 @@ func (b *backlog) add(records []zrelog.Record) {
 	defer b.mu.Unlock()
 	for i := 0; i < len(records) && b.isComplete; i++ {
 		if c, ok := story.ChangeOf(&records[i]); ok {
-			b.arrivals = append(b.arrivals, arrival{idOf(&records[i]), c})
+			b.arrivals = append(b.arrivals, arrival{id: idOf(&records[i]), change: c})
 			b.bytes += arrivalBytes + len(records[i].Text)
 		}
 		if b.bytes > maxBacklogBytes {

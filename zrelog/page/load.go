@@ -11,7 +11,7 @@ import (
 // load reads a period from the store. If until is zero or in the future, the period follows the present.
 func (h *history) load(ctx context.Context, from, until time.Time) (*period, error) {
 	s := h.opt.Store
-	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}}
+	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}, clocks: clocks{}}
 	if until.Before(p.loadedAt) {
 		p.until = until
 	}
@@ -45,5 +45,6 @@ func (h *history) load(ctx context.Context, from, until time.Time) (*period, err
 		p.story.Add(c)
 	}
 	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c *story.Change) bool { return !kept(c) }))
+	p.limitStatus()
 	return p, nil
 }

@@ -95,7 +95,7 @@ func (p *period) readChanges(ctx context.Context, s store.Store) (changes, backd
 	}
 	slices.Reverse(backdated) // They were read from the latest.
 	all = slices.DeleteFunc(all, func(c *storedChange) bool { return c.id.isBackdated() })
-	return byCollectorTime(all), backdated, nil
+	return p.byCollectorTime(all), backdated, nil
 }
 
 func (p *part) read(ctx context.Context, s store.Store) {
@@ -111,25 +111,21 @@ func (p *part) read(ctx context.Context, s store.Store) {
 			p.cut = filed
 		}
 		if c, ok := story.ChangeOf(&e.Record); ok && wantsPause == (c.Paused != 0) {
-			p.changes = append(p.changes, &storedChange{arrival{idOf(&e.Record), c}, e.Place, filed})
+			p.changes = append(p.changes, &storedChange{arrival{id: idOf(&e.Record), change: c}, e.Place, filed})
 		}
 	}
 }
 
 // byCollectorTime sorts changes by the collector's clock.
-func byCollectorTime(all []*storedChange) []*story.Change {
-	behind := map[run]int64{} // the minimum delay between a record's own time and its arrival
-	for _, c := range all {
-		if least, ok := behind[c.id.run]; !ok || c.id.received-c.id.time < least {
-			behind[c.id.run] = c.id.received - c.id.time
-		}
+func (p *period) byCollectorTime(all []*storedChange) []*story.Change {
+	slices.SortFunc(all, func(a, b *storedChange) int {
+		return cmp.Or(cmp.Compare(a.id.received, b.id.received), cmp.Compare(a.id.seq, b.id.seq))
+	})
+	arrivals := make([]*arrival, len(all))
+	for i, c := range all {
+		arrivals[i] = &c.arrival
 	}
-	for _, c := range all {
-		// A replayed record has only the time of its node's clock, which may be behind.
-		if c.change.At < c.id.received {
-			c.change.At = min(c.change.At+max(behind[c.id.run], 0), c.id.received)
-		}
-	}
+	p.clocks.convert(arrivals)
 	slices.SortFunc(all, compareChanges)
 	changes := make([]*story.Change, len(all))
 	for i, c := range all {

@@ -3,11 +3,14 @@ package page
 import (
 	"context"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // The values of member.State and disagreement.State. The page itself uses member.Is, which
@@ -69,6 +72,7 @@ type member struct {
 
 	Title     string `json:"title"`            // display name
 	Member    string `json:"member,omitempty"` // authenticated member name
+	Cause     string `json:"cause,omitempty"`  // why it is missing: "exited" or "unresponsive"
 	Collector bool   `json:"collector,omitempty"`
 	Known     int64  `json:"known"`            // Past does not cover earlier times
 	Status    int64  `json:"status,omitempty"` // when it reported RTT and Queued
@@ -110,10 +114,10 @@ type meshView struct {
 	unsettled bool // may change without new records
 }
 
-// view returns the mesh at a time. The zero time means now.
-func (h *history) view(ctx context.Context, at time.Time) (v *meshView, err error) {
+// view returns the mesh at a time. The zero time means now. It omits the dismissed nodes while they are missing.
+func (h *history) view(ctx context.Context, at time.Time, dismissed ...zre.ID) (v *meshView, err error) {
 	err = h.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
-		v = viewOf(s, now, !at.IsZero())
+		v = viewOf(s, now, !at.IsZero(), dismissed)
 		v.Name = h.opt.Name
 		v.Live = at.IsZero()
 		if self := h.collector(); !self.IsZero() {
@@ -124,17 +128,49 @@ func (h *history) view(ctx context.Context, at time.Time) (v *meshView, err erro
 			v.markStale(h.opt.Waiting())
 		}
 	})
+	if err == nil && !v.Live && !slices.ContainsFunc(v.Nodes, func(m member) bool { return m.Status != 0 }) {
+		err = v.readStatus(ctx, h.opt.Store)
+	}
 	return v, err
 }
 
-func viewOf(s *story.Story, now time.Time, past bool) *meshView {
+// readStatus completes a view of a time whose Status records are not in memory.
+func (v *meshView) readStatus(ctx context.Context, s store.Store) error {
+	at := time.UnixMilli(v.At)
+	f := store.Filter{Since: at.Add(-2 * story.Step), Until: at, Events: []zrelog.Event{zrelog.Status}, Limit: maxEntries}
+	page, err := s.Query(ctx, f)
+	latest := map[string]story.Change{}
+	for i := range slices.Backward(page.Entries) {
+		e := &page.Entries[i]
+		latest[e.Node.String()], _ = story.ChangeOf(&e.Record)
+	}
+	for i := range v.Nodes {
+		m := &v.Nodes[i]
+		if status, ok := latest[m.ID]; ok && (m.Is == story.Connected || m.Is == story.Quiet) {
+			m.setStatus(&status)
+		}
+	}
+	return err
+}
+
+func (m *member) setStatus(c *story.Change) {
+	m.Status = c.At / 1e6
+	m.RTT = float64(c.RTT) / 1e3
+	m.RTTMax = float64(c.RTTMax) / 1e3
+	m.Queued = c.Queued
+}
+
+func viewOf(s *story.Story, now time.Time, past bool, dismissed []zre.ID) *meshView {
 	v := &meshView{At: now.UnixMilli(), Nodes: []member{}, Doubts: []disagreement{}, Parts: s.Parts(), unsettled: s.Unsettled()}
-	said := s.Verdict(past)
+	said := s.Verdict(past, dismissed...)
 	v.Verdict = verdict{State: said.State, Sign: said.Sign, Title: said.Title, Detail: said.Detail, Nodes: texts(said.Nodes)}
 	since := now.Add(-minRetention).UnixMilli()
 	v.Observed = observed(s, now.Add(-time.Hour).UnixNano(), now.UnixNano()).Milliseconds()
 	for _, n := range s.Nodes() {
-		n.Past = withPauses(n.Past, s.Pauses())
+		if n.State == story.Missing && slices.Contains(dismissed, n.ID) {
+			continue
+		}
+		n.Past = withPausesBetweenOutages(n.Past, s.Pauses())
 		if n.Reports && oldStates[n.State] != gone {
 			v.Reporters++
 		}
@@ -169,15 +205,15 @@ func memberOf(n *story.Node, since int64) member {
 	switch n.State {
 	case story.Silent, story.Missing:
 		m.Heard = n.Heard / 1e6
+		if n.State == story.Missing {
+			m.Cause = map[bool]string{true: "exited", false: "unresponsive"}[n.HasExited]
+		}
 		m.Sees = 0
 	case story.Unknown:
 		m.Sees = 0
 		m.Of = 0
 	case story.Connected, story.Quiet:
-		m.Status = n.Status.At / 1e6
-		m.RTT = float64(n.Status.RTT) / 1e3
-		m.RTTMax = float64(n.Status.RTTMax) / 1e3
-		m.Queued = n.Status.Queued
+		m.setStatus(&n.Status)
 	}
 	return m
 }

@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -236,5 +237,40 @@ func TestHealthViewsAndFigures(t *testing.T) {
 	}
 	if sum != 6 {
 		t.Errorf("%d messages are lost, want 6", sum)
+	}
+}
+
+func TestAMissingNodeIsDismissed(t *testing.T) {
+	s := three(t)
+	v := ask[meshView](s, "/api/v1/mesh?without="+id(4).String()+"&without="+id(3).String())
+	if len(v.Nodes) != 3 || v.Verdict.Title != "node-1 does not see node-2" {
+		t.Errorf("%+v", v)
+	}
+	if status, _, body := s.get("/api/v1/mesh?without=node-4"); status != http.StatusBadRequest {
+		t.Errorf("with a name: %d %s", status, body)
+	}
+}
+
+func TestThePastHasRoundTripsBeyondThoseInMemory(t *testing.T) {
+	s := serve(t, Options{})
+	s.meet(time.Hour, 1, 2)
+	ask[meshView](s, "/api/v1/mesh")
+	for ago, rtt := range map[time.Duration]int64{75 * time.Second: 1000, 65 * time.Second: 2000, 55 * time.Second: 3000} {
+		s.put(ago, 1, zrelog.Record{Event: zrelog.Status, Attrs: map[string]any{zrelog.AttrRTT: rtt}})
+	}
+	if v := ask[meshView](s, "/api/v1/mesh?at="+formatMilli(now.Add(-time.Minute))); find(t, &v, 1).RTT != 2 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestThePastKeepsTheLatestStatusRecords(t *testing.T) {
+	p := &period{clocks: clocks{}, story: story.New()}
+	arrivals := []arrival{{change: story.Change{Node: id(1), Peer: id(2), Event: zrelog.Enter}}}
+	for i := range int64(2*maxStatus + 1) {
+		arrivals = append(arrivals, arrival{change: story.Change{At: i, Node: id(1), Event: zrelog.Status}})
+	}
+	p.add(arrivals)
+	if len(p.changes) != 1+maxStatus || p.changes[0].Event != zrelog.Enter || p.changes[maxStatus].At != 2*maxStatus {
+		t.Errorf("%d changes, from %+v", len(p.changes), p.changes[0])
 	}
 }

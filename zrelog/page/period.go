@@ -2,6 +2,7 @@ package page
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
@@ -19,10 +20,12 @@ type period struct {
 	// The story has all rows of log lines, and all other rows, from these times on.
 	linesFrom, eventsFrom int64
 
-	self    zre.ID
-	primed  int // number of changes that lead to the state at from
-	changes []*story.Change
-	story   *story.Story
+	self     zre.ID
+	primed   int // number of changes that lead to the state at from
+	changes  []*story.Change
+	statuses int // number of Status records in changes
+	clocks   clocks
+	story    *story.Story
 	// loaded has the recent records that load has read, which the backlog may contain too.
 	loaded map[recordID]bool
 
@@ -67,23 +70,62 @@ func (p *period) add(arrivals []arrival) bool {
 	if !p.until.IsZero() {
 		return !slices.ContainsFunc(arrivals, func(a arrival) bool { return a.change.At < p.until.UnixNano() })
 	}
+	var fresh []*arrival
 	for _, a := range arrivals {
-		isBeforePeriod := a.id.isBackdated() && a.change.At < p.from.UnixNano()
-		if p.loaded[a.id] || isBeforePeriod {
-			continue
+		switch {
+		case p.loaded[a.id], a.id.isBackdated() && a.change.At < p.from.UnixNano():
+		case p.fillsPause(&a.change, a.id.received):
+			return false
+		default:
+			fresh = append(fresh, &a)
 		}
+	}
+	p.clocks.convert(slices.DeleteFunc(slices.Clone(fresh), func(a *arrival) bool { return a.id.isBackdated() }))
+	for _, a := range fresh {
 		c := a.change
 		if p.fillsPause(&c, a.id.received) {
 			return false
 		}
 		p.story.Add(&c)
 		if kept(&c) {
-			p.changes = append(p.changes, &c)
+			p.insert(&c)
 		}
 	}
+	if p.statuses > 2*maxStatus {
+		p.limitStatus()
+	}
 	p.loaded = nil
-	return len(p.changes) <= p.primed+3*maxChanges // Up to two thirds of them were loaded.
+	return len(p.changes) <= p.primed+p.statuses+3*maxChanges // Up to two thirds of them were loaded.
 }
+
+// insert adds a change to the past, at the time at which it happened.
+func (p *period) insert(c *story.Change) {
+	later := p.changes[p.primed:]
+	place := p.primed + sort.Search(len(later), func(i int) bool { return later[i].At > c.At })
+	p.changes = slices.Insert(p.changes, place, c)
+	if place < p.pastNext {
+		p.past = nil
+	}
+	if isStatus(c) {
+		p.statuses++
+	}
+}
+
+// limitStatus removes all but the latest maxStatus Status records from the past.
+func (p *period) limitStatus() {
+	p.statuses = 0
+	for i, c := range slices.Backward(p.changes) {
+		if isStatus(c) && p.statuses == maxStatus {
+			p.changes[i] = nil
+		} else if isStatus(c) {
+			p.statuses++
+		}
+	}
+	p.changes = slices.DeleteFunc(p.changes, func(c *story.Change) bool { return c == nil })
+	p.past = nil
+}
+
+func isStatus(c *story.Change) bool { return c.Event == zrelog.Status && c.Paused == 0 }
 
 // catchUp is how long after a pause nodes may take to send the records from that pause.
 const catchUp = 30 * time.Second
@@ -100,10 +142,7 @@ func (p *period) fillsPause(c *story.Change, received int64) bool {
 }
 
 // kept reports whether a change is needed to replay the story up to an earlier time.
-func kept(c *story.Change) bool {
-	isMeshEvent := c.Event != zrelog.Status && c.Event != zrelog.Text
-	return c.Paused != 0 || isMeshEvent
-}
+func kept(c *story.Change) bool { return c.Event != zrelog.Text }
 
 // newStory returns an empty story that knows the collector.
 func (p *period) newStory() *story.Story {

@@ -26,17 +26,39 @@ func withPauses(list, pauses []story.Stretch) []story.Stretch {
 	return out
 }
 
+// withPausesBetweenOutages is like withPauses, but keeps each outage of a node whole. Its peers would have
+// reported its return after the pause.
+func withPausesBetweenOutages(past, pauses []story.Stretch) []story.Stretch {
+	var outages, others, unknown []story.Stretch
+	for _, s := range past {
+		if s.State >= story.Silent {
+			outages = append(outages, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	for _, p := range pauses {
+		unknown = append(unknown, outside(p, outages)...)
+	}
+	out := append(withPauses(others, unknown), outages...)
+	slices.SortStableFunc(out, func(a, b story.Stretch) int { return cmp.Compare(a.From, b.From) })
+	return out
+}
+
 // outside returns the parts of s that do not overlap a pause.
 func outside(s story.Stretch, pauses []story.Stretch) (parts []story.Stretch) {
 	for _, p := range pauses {
 		if s.To != 0 && p.From >= s.To {
 			break
 		}
-		if p.To <= s.From {
+		if p.To != 0 && p.To <= s.From {
 			continue
 		}
 		if p.From > s.From {
 			parts = append(parts, story.Stretch{From: s.From, To: p.From, State: s.State})
+		}
+		if p.To == 0 {
+			return parts
 		}
 		s.From = p.To
 	}

@@ -119,3 +119,17 @@ func TestABlockedStore(t *testing.T) {
 		}
 	}
 }
+
+func TestAPauseDoesNotCutAnOutage(t *testing.T) {
+	s := serve(t, Options{})
+	s.meet(30*time.Minute, 1, 2)
+	s.restart(25*time.Minute, 24*time.Minute)
+	s.meet(24*time.Minute, 1, 2)
+	s.add(20*time.Minute, 1, zrelog.Record{Event: zrelog.Exit, Peer: id(2), Attrs: map[string]any{zrelog.AttrReason: "refused"}})
+	s.restart(10*time.Minute, 5*time.Minute)
+	v := ask[meshView](s, "/api/v1/mesh")
+	want := []stretch{{milliAgo(25 * time.Minute), milliAgo(24 * time.Minute), story.Unknown}, {milliAgo(20 * time.Minute), 0, story.Missing}}
+	if n := find(t, &v, 2); !slices.Equal(n.Past, want) || n.Cause != "exited" {
+		t.Errorf("got %+v, want the past %+v", n, want)
+	}
+}

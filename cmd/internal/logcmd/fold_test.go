@@ -55,8 +55,8 @@ func TestFold(t *testing.T) {
 		first bool
 		want  string
 	}{
-		{100, false, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n12:01:00 node-d went missing  Seen by all 9\n"},
-		{1, false, "-- 2026-03-01 --\n12:01:00 node-d went missing  Seen by all 9\n"},
+		{100, false, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n12:01:00 node-d went missing  Frozen, powered off or unreachable. Seen by all 9\n"},
+		{1, false, "-- 2026-03-01 --\n12:01:00 node-d went missing  Frozen, powered off or unreachable. Seen by all 9\n"},
 		{1, true, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n"},
 	} {
 		var out strings.Builder

@@ -41,9 +41,12 @@ type Change struct {
 	Member     string // the authenticated name of Node
 	PeerMember string // Enter: the authenticated name of Peer
 
+	IsDelayed bool // Text: it has waited on its way, so it is not a sign of life
+
 	isBackdated bool   // see goodbye.IsBackdated
 	attrs       uint32 // Text: a checksum of the attributes
 	created     int64  // see createdAt
+	received    int64  // see zrelog.Record.Received
 }
 
 // createdAt returns when the record was created, which does not depend on how late it arrived.
@@ -67,7 +70,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	}
 	c = Change{
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
-		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r), isBackdated: goodbye.IsBackdated(r),
+		Lost: whole(r.Attrs[zrelog.AttrLost]), received: r.Received, created: goodbye.Created(r), isBackdated: goodbye.IsBackdated(r),
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {

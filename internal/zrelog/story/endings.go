@@ -4,11 +4,7 @@ import (
 	"cmp"
 
 	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
-	"github.com/zyremesh/go-zyre/zre"
 )
-
-// maxEndings is the minimum number of goodbyes that a Story remembers.
-const maxEndings = 5000
 
 // An ending is the goodbye of a run.
 type ending struct {
@@ -17,7 +13,7 @@ type ending struct {
 }
 
 // endings remembers goodbyes for longer than their nodes, so that a late record brings none back.
-type endings struct{ recent, older map[zre.ID]ending }
+type endings struct{ memory[ending] }
 
 // haveMostSeenLeave reports whether at least half of the running nodes that know n have reported its
 // goodbye. One report must not silence a node that the others see.
@@ -36,20 +32,8 @@ func (s *Story) haveMostSeenLeave(n *node) bool {
 
 // add records that c reports the goodbye of n.
 func (e *endings) add(n *node, c *Change) {
-	if e.recent == nil || len(e.recent) == maxEndings {
-		e.older = e.recent
-		e.recent = map[zre.ID]ending{}
-	}
 	before := e.of(n.id)
-	e.recent[n.id] = ending{cmp.Or(before.run, n.run), max(before.created, c.createdAt())}
-}
-
-func (e *endings) of(id zre.ID) ending { return cmp.Or(e.recent[id], e.older[id]) }
-
-// cancel forgets the goodbye of a node that is running again.
-func (e *endings) cancel(id zre.ID) {
-	delete(e.recent, id)
-	delete(e.older, id)
+	e.put(n.id, ending{cmp.Or(before.run, n.run), max(before.created, c.createdAt())})
 }
 
 // isLate reports whether c comes from a run that has said goodbye. If c shows that its node is running
@@ -63,6 +47,6 @@ func (e *endings) isLate(c *Change) bool {
 	if isSameRun && !goodbye.IsOutlived(end.created, c.createdAt()) {
 		return true
 	}
-	e.cancel(c.Node)
+	e.remove(c.Node)
 	return false
 }

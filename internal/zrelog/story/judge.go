@@ -11,6 +11,7 @@ type tally struct {
 	connected, quiet, silent, missing, left int
 	earliest                                int64 // time of the first report that it is silent or missing
 	latest                                  int64 // time of the last report that it left
+	latestBad                               int64 // time of the last report that it is silent or missing
 	refused                                 bool  // its host refused a connection
 }
 
@@ -19,17 +20,20 @@ func (s *Story) judge() {
 	s.judged = s.now
 	s.dirty = false
 	s.unsettled = false
+	s.reviewViews()
 	trusted := s.trusted()
 	counts := s.count(trusted)
 	s.countWitnesses(trusted)
 	for _, n := range s.order {
 		t := counts[n]
 		n.seen = t.connected + t.quiet
-		state := stateOf(n, t, trusted[n])
-		if s.unconfirmed(n) && t == (tally{}) && state != Missing && state != Left {
-			state = Unknown
+		s.setState(n, s.nextState(n, t, trusted[n]), t)
+		if n.state >= Silent {
+			n.lostAt = max(n.lostAt, t.latestBad, t.latest)
 		}
-		s.setState(n, state, t)
+		if n.state == Missing && t.refused {
+			n.markExited()
+		}
 		s.unsettled = s.unsettled || n.state == Quiet || n.state == Silent || s.now-n.first <= int64(discoveryTime)
 	}
 	s.findPartitions(trusted)
@@ -38,12 +42,29 @@ func (s *Story) judge() {
 	s.retire()
 }
 
+// nextState returns the state of n. Only a sign of life can improve the state of a node that was lost.
+func (s *Story) nextState(n *node, t tally, isTrusted bool) State {
+	state := stateOf(n, t, isTrusted)
+	isUnreported := t == tally{}
+	switch {
+	case isUnreported && s.unconfirmed(n) && state < Missing:
+		return Unknown
+	case !n.isLost():
+		return state
+	case isUnreported && state == Silent:
+		return Missing // Nobody is left to report its Exit.
+	case state < Silent:
+		return n.state
+	}
+	return max(state, n.state)
+}
+
 // trusted returns the nodes whose reports count. It excludes nodes that others report as
 // unresponsive and that have reported nothing since, so a frozen node's last view is ignored.
 func (s *Story) trusted() map[*node]bool {
 	trusted := make(map[*node]bool, len(s.order))
 	for _, n := range s.order {
-		if n.reports && !s.unconfirmed(n) {
+		if n.reports && !s.unconfirmed(n) && !n.isLost() {
 			trusted[n] = true
 		}
 	}
@@ -54,10 +75,10 @@ func (s *Story) trusted() map[*node]bool {
 			}
 			switch v.state {
 			case Silent, Missing:
-				if peer.last > v.at+int64(reportDelay) || s.now-v.at >= s.lasting(v) || s.arePartitioned(n, peer) {
+				if peer.last > v.at+int64(reportDelay) || s.arePartitioned(n, peer) {
 					continue
 				}
-				wasRefusedSince := v.reason == "refused" && peer.last < v.at
+				wasRefusedSince := v.reason == reasonRefused && peer.last < v.at
 				sure := v.at > peer.last+int64(reportDelay) || wasRefusedSince
 				if sure || s.now-v.at > int64(nextReport) {
 					delete(trusted, peer)
@@ -74,19 +95,10 @@ func (s *Story) trusted() map[*node]bool {
 	return trusted
 }
 
-// lasting returns how long a view remains valid. A stored log may lack the record that a silent
-// peer has recovered, but after a while it has either recovered or exited.
-func (s *Story) lasting(v view) int64 {
-	if v.state == Silent || v.state == Quiet {
-		return int64(expired)
-	}
-	return int64(2 * Expected)
-}
-
 // arePartitioned reports whether two nodes report each other as unresponsive, which means that both are
 // running and the network between them is down.
 func (s *Story) arePartitioned(a, b *node) bool {
-	return mayConnect(a, b) && s.cannotReach(a, b) && s.cannotReach(b, a)
+	return mayConnect(a, b) && s.cannotReach(a, b) && s.cannotReach(b, a) && !hasStopped(a, b) && !hasStopped(b, a)
 }
 
 // isResponding reports whether a node is responding, possibly with a delay.
@@ -100,8 +112,7 @@ func (s *Story) cannotReach(n, peer *node) bool {
 		isFullyKnown := n.reports && !n.partial && !s.isFiltered
 		return isFullyKnown && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
 	}
-	isUnresponsive := v.state == Silent || v.state == Missing
-	return isUnresponsive && s.now-v.at < s.lasting(v)
+	return v.state == Silent || v.state == Missing
 }
 
 // count counts the reports about each node, except those between nodes on opposite sides of a
@@ -117,19 +128,16 @@ func (s *Story) count(trusted map[*node]bool) map[*node]tally {
 				continue
 			}
 			t := counts[peer]
-			state := v.state
-			if s.now-v.at >= s.lasting(v) {
-				state = Connected
-			}
-			switch state {
+			switch v.state {
 			case Quiet:
 				t.quiet++
 			case Silent, Missing:
-				if state == Silent {
+				t.latestBad = max(t.latestBad, v.at)
+				if v.state == Silent {
 					t.silent++
 				} else {
 					t.missing++
-					t.refused = t.refused || v.reason == "refused"
+					t.refused = t.refused || v.reason == reasonRefused
 				}
 				if t.earliest == 0 || v.at < t.earliest {
 					t.earliest = v.at
@@ -190,22 +198,14 @@ func (s *Story) setState(n *node, state State, t tally) {
 	n.since = max(n.since, since)
 	n.known = cmp.Or(n.known, n.since)
 	s.began = cmp.Or(s.began, n.since)
-	if k := len(n.past); k > 0 && state == Missing && old == Silent && n.past[k-1].To == 0 {
-		n.past[k-1].State = Missing // count the silence as missing
-	} else if k > 0 && n.past[k-1].To == 0 {
-		n.past[len(n.past)-1].To = n.since
-	}
-	continuesSilence := state == Missing && old == Silent
-	if state != Connected && !continuesSilence {
-		n.past = append(n.past, Stretch{From: n.since, State: state})
-		if len(n.past) > maxStretches {
-			n.past = slices.Delete(n.past, 0, len(n.past)-maxStretches)
-			n.known = n.past[0].From
-		}
-	}
 	hasVanished := state == Missing && old != Silent
 	if state == Silent || hasVanished {
 		n.heard = lastHeard(n, old, t)
+	}
+	n.hasExited = state == Missing && t.refused
+	n.addStretch(old)
+	if old == Silent {
+		s.endSilence(n)
 	}
 	if state == Connected && old == Unknown && n.connectedAt != 0 {
 		return // it is still there after a pause of the collector
@@ -220,80 +220,46 @@ func (s *Story) setState(n *node, state State, t tally) {
 	}
 }
 
-// lastHeard estimates when an unresponsive node last responded, which is never before it connected.
-func lastHeard(n *node, old State, t tally) int64 {
-	if old == Connected && t.refused {
-		return n.since // Its connections worked until its process exited.
+// addStretch records that the state of n has changed. An outage begins with the last response, so that it has
+// one duration wherever it is shown.
+func (n *node) addStretch(old State) {
+	from := n.since
+	if n.state == Silent || n.state == Missing {
+		from = max(n.heard, n.known)
 	}
-	return min(max(n.alive, n.connectedAt, n.since-int64(silence)), n.since)
+	if k := len(n.past); k > 0 && n.past[k-1].To == 0 {
+		last := &n.past[k-1]
+		switch {
+		case old == Silent && n.state == Missing:
+			last.State = Missing
+			return
+		case old == Quiet && from <= last.From:
+			n.past = n.past[:k-1]
+		default:
+			from = max(from, last.From)
+			last.To = from
+		}
+	}
+	if n.state == Connected {
+		return
+	}
+	n.past = append(n.past, Stretch{From: from, State: n.state})
+	if len(n.past) > maxStretches {
+		n.past = slices.Delete(n.past, 0, len(n.past)-maxStretches)
+		n.known = n.past[0].From
+	}
 }
 
-// silence is the default time without a response after which peers report a node as silent.
-const silence = 6 * time.Second
+// outageStart returns when n stopped responding or left, given its state and when that began.
+func (n *node) outageStart(state State, since int64) int64 {
+	if state == Silent || state == Missing {
+		return n.heard
+	}
+	return since
+}
 
 // maxStretches is the number of stretches kept for a node, and for the mesh.
 const maxStretches = 2000
-
-// findPartitions finds the partitions of the mesh, largest first. A node that sees all others, such as a
-// collector on two networks, belongs to none.
-func (s *Story) findPartitions(trusted map[*node]bool) {
-	var here, partitioned []*node
-	pairs := 0
-	for _, n := range s.order {
-		if !trusted[n] || !n.isResponding() {
-			continue
-		}
-		here = append(here, n)
-		before := pairs
-		for _, peer := range s.order {
-			if trusted[peer] && peer.isResponding() && s.arePartitioned(n, peer) {
-				pairs++
-			}
-		}
-		if pairs > before {
-			partitioned = append(partitioned, n)
-		}
-	}
-	s.parts = partitionsOf(partitioned, s.arePartitioned)
-	possible := 0 // pairs of nodes in different partitions; like pairs, it counts each twice
-	for _, part := range s.parts {
-		possible += len(part) * (len(partitioned) - len(part))
-	}
-	// A few nodes or pairs do not make a partition. A mesh heals one pair at a time.
-	if few := len(partitioned) <= 2*(len(here)-len(partitioned)) || 3*pairs < 2*possible; !few {
-		s.healing = 0
-	} else {
-		s.healing = cmp.Or(s.healing, s.now)
-		if s.split == 0 || pairs == 0 || s.now-s.healing > int64(discoveryTime) {
-			s.parts = [][]*node{here}
-		} else {
-			s.unsettled = true
-		}
-	}
-	if len(s.parts) > 1 { // a node that does not report belongs to the part that sees it
-		for _, n := range s.order {
-			if !n.isResponding() || trusted[n] {
-				continue
-			}
-			for i := range s.parts {
-				if sees(s.parts[i][0], n) {
-					s.parts[i] = append(s.parts[i], n)
-					break
-				}
-			}
-		}
-	}
-	slices.SortStableFunc(s.parts, func(a, b []*node) int { return cmp.Compare(len(b), len(a)) })
-	switch {
-	case len(s.parts) > 1 && s.split == 0:
-		s.split = s.now
-		s.partitionsChanged(true)
-	case len(s.parts) <= 1 && s.split != 0:
-		s.partitionsChanged(false)
-		s.split = 0
-		s.healed = s.now
-	}
-}
 
 // sees reports whether n is connected to peer, according to n.
 func sees(n, peer *node) bool {
@@ -318,14 +284,13 @@ func (s *Story) doubt(trusted map[*node]bool) {
 				continue
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}
-			isRecentlySilent := v.state == Silent && s.now-v.at < s.lasting(v)
 			switch {
 			case !met && (from.partial || s.isFiltered):
 				continue
 			case !met:
 				d.State = Missing
 				d.Since = max(from.first, to.first)
-			case v.state != Missing && !isRecentlySilent:
+			case v.state != Missing && v.state != Silent:
 				continue
 			}
 			wait := doubtAfter
@@ -377,6 +342,7 @@ func (s *Story) setHealth() {
 func (s *Story) retire() {
 	for _, n := range slices.Clone(s.order) {
 		if s.isGoneForGood(n) {
+			s.retired.put(n.id, n.lostAt)
 			s.forget(n)
 		}
 	}
@@ -407,14 +373,19 @@ const maxFilteredNodes = 32
 // replaced reports whether a departed node's program has restarted with another ID, which is
 // assumed if the new node has the same name and host. Collectors need only have the same host.
 func (s *Story) replaced(old *node) bool {
+	ranUntil := max(old.connectedAt, old.last)
+	if old.reports { // A healed partition may have delivered its last messages, so that it seemed to reconnect.
+		ranUntil = max(old.known, old.last)
+	}
 	for _, n := range s.order {
-		if n.state != Connected || n.replaces || n.first <= max(old.connectedAt, old.last) || !isSameProgram(n, old) {
+		hasConnected := n.connectedAt != 0 && n.state != Left
+		if n == old || !hasConnected || n.replaces || n.first <= ranUntil || !isSameProgram(n, old) {
 			continue
 		}
 		n.replaces = true
 		if row := n.rowOfState; row != nil && row.Kind == Came && len(row.Nodes) == 1 {
 			row.Kind = CameBack
-			row.Lasting = time.Duration(max(n.connectedAt-old.since, 0))
+			row.Lasting = time.Duration(max(n.connectedAt-old.outageStart(old.state, old.since), 0))
 		}
 		return true
 	}

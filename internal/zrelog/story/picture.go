@@ -28,6 +28,7 @@ type Node struct {
 
 	Title     string // display name; marks an unnamed node as a collector if it is one
 	Collector bool
+	HasExited bool  // it is missing because its process has exited, not because it stopped responding
 	Known     int64 // the time from which its states are known
 
 	Member string // its authenticated name in the collector's roster or keyring
@@ -51,6 +52,7 @@ func (s *Story) Nodes() []Node {
 			ID: n.id, Name: n.name, Endpoint: n.endpoint, Host: hostOf(n.endpoint), State: n.state, Since: n.since, Came: n.connectedAt, Heard: n.heard,
 			Groups: slices.Sorted(maps.Keys(n.groups)), Leads: slices.Sorted(maps.Keys(n.leads)), Reports: n.reports, Seen: n.seen, Of: n.of,
 			Status: n.status, Past: n.past, Part: -1, Title: n.title(), Collector: n.collector, Known: n.known, Member: n.member,
+			HasExited: n.hasExited,
 		}
 		for _, v := range n.sees {
 			if v.state == Connected || v.state == Quiet {
@@ -95,7 +97,7 @@ func (s *Story) Views(ids []zre.ID) []string {
 			}
 			switch v, met := from.sees[to]; {
 			case !met && from.partial:
-			case v.state == Silent && s.now-v.at < s.lasting(v):
+			case v.state == Silent:
 				row[k] = 'w'
 			case !met, v.state == Missing, v.state == Left:
 				row[k] = '0'

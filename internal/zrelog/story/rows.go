@@ -56,7 +56,9 @@ type Row struct {
 	Lasting time.Duration // how long the node was offline or unresponsive; 0 if unknown
 	Of      int           // number of nodes that could report it
 	Host    string        // the nodes' host, if they share one
-	over    bool          // the node is responding again
+	over    bool          // none of the nodes is silent anymore
+	ended   int           // number of nodes that are not silent anymore
+	exited  bool          // the processes of the nodes have exited
 	found   bool          // the nodes connected before the log begins
 	subject *node
 
@@ -88,15 +90,12 @@ func (s *Story) row(r Row) *Row {
 func (s *Story) stateChanged(n *node, old State, since int64) {
 	away := time.Duration(0)
 	if old != Unknown {
-		away = time.Duration(s.now - since)
+		away = time.Duration(s.now - n.outageStart(old, since))
 	}
 	switch n.state {
 	case Connected:
-		switch row := n.rowOfState; {
-		case old == Quiet:
-		case old == Silent && row != nil:
-			row.over = true
-			row.Lasting = away
+		switch {
+		case old == Quiet, old == Silent:
 		case old == Unknown && s.isFiltered && !n.wasEntered:
 		case old == Unknown:
 			s.addNode(Came, n, 0)
@@ -124,12 +123,32 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 	}
 }
 
+// endSilence updates the row that reports n as not answering.
+func (s *Story) endSilence(n *node) {
+	row := n.rowOfState
+	if row == nil || row.Kind != NoAnswer || n.state == Missing && len(row.Nodes) == 1 {
+		return // The row of a single node becomes that of the missing node.
+	}
+	row.ended++
+	row.over = row.ended >= len(row.Nodes)
+	row.Lasting = max(row.Lasting, time.Duration(n.since-n.heard))
+}
+
+// markExited records that the process of a missing node has exited.
+func (n *node) markExited() {
+	n.hasExited = true
+	if row := n.rowOfState; row != nil && row.Kind == WentLost && len(row.Nodes) == 1 {
+		row.exited = true
+	}
+}
+
 // addNode adds a row about n, or adds n to the row of other nodes with the same change.
 func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	found := kind == Came && n.partial
 	for i := len(s.rows) - 1; i >= 0 && i >= len(s.rows)-10; i-- {
 		row := s.rows[i]
-		if row.Kind == kind && n.since-row.At < int64(mergeWindow) && row.At-n.since < int64(mergeWindow) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
+		isAlike := row.Kind == kind && !row.over && row.found == found && row.exited == n.hasExited
+		if isAlike && n.since-row.At < int64(mergeWindow) && row.At-n.since < int64(mergeWindow) && !slices.Contains(row.Nodes, n.id) {
 			row.Nodes = append(row.Nodes, n.id)
 			row.Names = append(row.Names, n.title())
 			row.Lines += int64(max(n.stateReports, 1))
@@ -143,7 +162,7 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	}
 	n.rowOfState = s.row(Row{
 		At: n.since, Last: s.now, Kind: kind, Nodes: []zre.ID{n.id}, Names: []string{n.title()}, Lasting: away, Lines: int64(n.stateReports), Of: n.of, Host: hostOf(n.endpoint), subject: n,
-		found: found,
+		found: found, exited: n.hasExited,
 	})
 }
 
@@ -182,41 +201,6 @@ func (s *Story) restarted(peer *node) {
 	s.open[key] = s.row(Row{At: s.now, Kind: Restarted, Nodes: []zre.ID{peer.id}, Names: []string{peer.title()}})
 }
 
-// partitionsChanged adds a row for the start or end of a partition.
-func (s *Story) partitionsChanged(split bool) {
-	if !split {
-		s.row(Row{At: s.now, Kind: Joined, Lasting: time.Duration(s.now - s.split)})
-		return
-	}
-	row := Row{At: s.now, Kind: SplitUp}
-	var sizes []string
-	lines := int64(0)
-	for i, part := range s.parts {
-		sizes = append(sizes, fmt.Sprint(len(part)))
-		lines += int64(len(part) * (len(s.order) - len(part)))
-		if i > 0 {
-			for _, n := range part {
-				row.Nodes = append(row.Nodes, n.id)
-				row.Names = append(row.Names, n.title())
-			}
-		}
-	}
-	row.Text = sizes[0] + " nodes and " + strings.Join(sizes[1:], " and ")
-	row.Lines = lines
-	for _, n := range slices.Concat(s.parts...) {
-		if k := len(n.past); k > 0 && n.past[k-1].State != Left && s.now-n.past[k-1].From < int64(2*expired) {
-			n.past = n.past[:k-1]
-		}
-	}
-	// Before the partition was detected, the nodes on one side appeared unresponsive.
-	s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool {
-		isAboutSilence := r.Kind == NoAnswer || r.Kind == WentLost || r.Kind == CameBack
-		return isAboutSilence && s.now-r.At < int64(4*expired) &&
-			!slices.ContainsFunc(r.Nodes, func(id zre.ID) bool { return s.nodes[id] == nil || s.nodes[id].state != Connected })
-	})
-	s.row(row)
-}
-
 // maxGroups is the number of groups that a Story remembers of one node.
 const maxGroups = 1024
 
@@ -226,6 +210,23 @@ func (n *node) join(group string) bool {
 		n.groups[group] = true
 	}
 	return n.groups[group]
+}
+
+// changeGroup applies a Join or Leave of n that reporter has seen, and reports whether it is news. Each new peer
+// reports a Join for each group that n is already in.
+func (n *node) changeGroup(reporter *node, c *Change) bool {
+	isOwn := reporter == n && c.Peer.IsZero()
+	if n.reportsGroups && !isOwn {
+		return false
+	}
+	n.reportsGroups = isOwn
+	wasMember := n.groups[c.Group]
+	if c.Event == zrelog.Join {
+		return n.join(c.Group) && !wasMember
+	}
+	delete(n.groups, c.Group)
+	delete(n.leads, c.Group)
+	return wasMember || isOwn
 }
 
 // addOtherRows adds rows for changes that are not about the connections of nodes.
@@ -240,17 +241,16 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		return // The groups of the services show that they end.
 	}
 	switch c.Event {
-	case zrelog.Join:
-		about.join(c.Group)
+	case zrelog.Join, zrelog.Leave:
 		row.Kind = InGroup
-		if s.now-about.first < int64(discoveryTime) {
+		if c.Event == zrelog.Leave {
+			row.Text = "left"
+		}
+		isNew := c.Event == zrelog.Join && s.now-about.first < int64(discoveryTime)
+		isNews := about.changeGroup(n, c) || s.isFiltered // A filter may hide the change before it.
+		if !isNews || isNew {
 			return
 		}
-	case zrelog.Leave:
-		delete(about.groups, c.Group)
-		delete(about.leads, c.Group)
-		row.Kind = InGroup
-		row.Text = "left"
 	case zrelog.Leader:
 		row.Kind = Leads
 		known := about.leads[c.Group]
@@ -264,6 +264,7 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 			return
 		}
 	case zrelog.Gap:
+		n.reportsGroups = false
 		row.Kind = Lost
 		row.Lasting = 0
 		row.Text = fmt.Sprint(c.Lost)

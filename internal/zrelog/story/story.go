@@ -86,6 +86,7 @@ type Stretch struct {
 type view struct {
 	state  State
 	at     int64
+	began  int64 // like at, but the time of the Silent that preceded an Exit
 	reason string
 }
 
@@ -103,7 +104,11 @@ type node struct {
 	leaf           bool
 	wasEntered     bool // a peer has reported its Enter
 	partial        bool // it has peers whose Enter is not in the log
+	reportsEnters  bool // its log has the level Info
+	reportsGroups  bool // its own reports of its groups are complete, so those of its peers are ignored
 	status         Change
+	statusInterval int64 // the time between its last two Status records; 0 if unknown
+	resumedAt      int64 // when it last reported after missing a Status
 	groups         map[string]bool
 	leads          map[string]bool
 	sees           map[*node]view
@@ -112,6 +117,8 @@ type node struct {
 	since        int64     // when the current state began
 	connectedAt  int64     // when it last connected
 	heard        int64     // approximate time of its last response, if it is unresponsive
+	lostAt       int64     // time of the last report that it is unresponsive or has left, while that was its state
+	hasExited    bool      // it is missing because its process has exited
 	past         []Stretch // periods in which it was not connected
 	seen, of     int       // numbers of nodes that see it and that could see it
 	stateReports int       // number of reports about its state
@@ -150,6 +157,7 @@ type Story struct {
 	split     int64 // when the partition began; 0 if there is none
 	healing   int64 // since when the mesh has been fully or mostly connected
 	healed    int64 // when the last split ended
+	lastSplit int64 // when the last split began
 	rows      []*Row
 	open      map[rowKey]*Row
 	visits    *Row
@@ -159,9 +167,10 @@ type Story struct {
 	started   int64 // the last start of the collector after a pause
 
 	endings    endings
-	lastRow    int64      // the ID of the latest row
-	dropped    func(*Row) // see OnDrop; may be nil
-	isFiltered bool       // see MarkFiltered
+	retired    memory[int64] // the lostAt of nodes that were forgotten
+	lastRow    int64         // the ID of the latest row
+	dropped    func(*Row)    // see OnDrop; may be nil
+	isFiltered bool          // see MarkFiltered
 }
 
 // Doubt records that From does not see To, although most other nodes do.
@@ -176,8 +185,8 @@ func New() *Story {
 	return &Story{nodes: map[zre.ID]*node{}, open: map[rowKey]*Row{}}
 }
 
-// Add applies a change. A change that is older than the previous one is treated as happening now, except
-// for a line that is older than its run: it keeps its time, and is not a sign of life.
+// Add applies a change. A change that is older than the previous one takes effect now, but is weighed by its
+// own time against other reports. A line that is older than its run keeps its time, and is not a sign of life.
 func (s *Story) Add(c *Change) {
 	s.debt = max(s.debt-pairsPerChange, 0)
 	s.Advance(c.At)
@@ -191,7 +200,7 @@ func (s *Story) Add(c *Change) {
 	}
 	isLate := s.endings.isLate(c)
 	isLoneLine := s.isFiltered && c.Event == zrelog.Text
-	if s.nodes[c.Node] == nil && (isLate || isLoneLine) {
+	if s.nodes[c.Node] == nil && (isLate || isLoneLine || c.IsDelayed) || s.staysRetired(c.Node, c.At) {
 		s.addWithoutNode(c)
 		return
 	}
@@ -202,25 +211,23 @@ func (s *Story) Add(c *Change) {
 	if c.Name != "" {
 		n.name = c.Name
 	}
-	if c.Event != zrelog.Gap && !isLate {
+	if c.Event != zrelog.Gap && !isLate && !c.IsDelayed {
 		s.hearFrom(n, c)
 	}
-	about := n
-	if !c.Peer.IsZero() {
-		if about = s.node(c.Peer); about == nil {
-			return
-		}
-		namesPeer := c.Event != zrelog.Text && c.Event != zrelog.Gap
-		if about.name == "" && namesPeer {
-			about.name = c.Text // its Enter may be filtered out or pruned
-		}
+	about := s.subjectOf(n, c)
+	if about == nil {
+		return
 	}
 	switch c.Event {
 	case zrelog.Status:
 		s.samples.add(s.now, &n.status, c)
+		if n.status.At > 0 && n.status.Run == c.Run {
+			n.statusInterval = max(s.timeOf(c)-n.status.At, int64(zrelog.DefaultStatus))
+		}
 		n.status = *c
-		n.status.At = s.now
+		n.status.At = s.timeOf(c)
 		n.checkPeers()
+		s.vouch(n)
 	case zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Heard:
 		s.see(n, about, c)
 	default:
@@ -228,11 +235,35 @@ func (s *Story) Add(c *Change) {
 	}
 }
 
+// subjectOf returns the node that a change of n is about, or nil if that node has been retired. A peer that was
+// paused or cut off reports an exit long after the others.
+func (s *Story) subjectOf(n *node, c *Change) *node {
+	if c.Peer.IsZero() {
+		return n
+	}
+	namesPeer := c.Event != zrelog.Text && c.Event != zrelog.Gap
+	var alive int64
+	if c.Event == zrelog.Enter || !namesPeer {
+		alive = c.At
+	}
+	if s.staysRetired(c.Peer, alive) {
+		s.samples.lose(s.now, c.Lost)
+		return nil
+	}
+	peer := s.node(c.Peer)
+	if peer.name == "" && namesPeer {
+		peer.name = c.Text // its Enter may be filtered out or pruned
+	}
+	return peer
+}
+
 // hearFrom handles c as a sign of life of its reporter n.
 func (s *Story) hearFrom(n *node, c *Change) {
 	if c.Run != n.run && c.Run != 0 {
 		if n.run != 0 {
 			n.sees = map[*node]view{} // it has restarted without peers
+			n.reportsGroups = false
+			n.first = s.now
 		}
 		n.run = c.Run
 		n.member = "" // Another key may have the ID.
@@ -242,11 +273,14 @@ func (s *Story) hearFrom(n *node, c *Change) {
 		n.first = s.now
 	}
 	n.reports = true
-	n.last = s.now
+	if n.statusInterval > 0 && s.timeOf(c) > n.statusDue() {
+		n.resumedAt = s.now
+	}
+	n.last = max(n.last, s.timeOf(c))
 	if n.state != Connected || s.unconfirmed(n) {
 		s.dirty = true
 	}
-	n.alive = s.now
+	n.alive = max(n.alive, n.last)
 }
 
 // addWithoutNode adds the row of a log line or a gap, but not its reporter.
@@ -272,7 +306,7 @@ func (n *node) checkPeers() {
 
 // see handles a report of n about a peer.
 func (s *Story) see(n, peer *node, c *Change) {
-	v := view{at: s.now, state: Connected}
+	v := view{at: s.timeOf(c), state: Connected}
 	switch c.Event {
 	case zrelog.Enter:
 		if peer.endpoint == "" || !strings.HasPrefix(c.Endpoint, "tcp://[") {
@@ -288,13 +322,17 @@ func (s *Story) see(n, peer *node, c *Change) {
 		peer.collector = peer.collector || c.Collector
 		peer.leaf = c.PeerLeaf
 		n.leaf = c.Leaf
+		n.reportsEnters = true
 		peer.wasEntered = true
 		if n.sees[peer].state == Left || c.createdAt() > s.endings.of(peer.id).created {
-			s.endings.cancel(peer.id)
+			s.endings.remove(peer.id)
 		}
-		peer.alive = s.now
+		peer.alive = max(peer.alive, v.at)
 	case zrelog.Heard:
-		peer.alive = s.now
+		if peer.hasExited {
+			return // A partition has held back its last messages.
+		}
+		peer.alive = max(peer.alive, v.at)
 	case zrelog.Evasive:
 		v.state = Quiet
 	case zrelog.Silent:
@@ -305,11 +343,15 @@ func (s *Story) see(n, peer *node, c *Change) {
 		switch c.Reason {
 		case goodbye.Reason:
 			v.state = Left
-		case "replaced":
+		case reasonReplaced:
 			s.restarted(peer)
-			v.state = Connected // it reconnects immediately
+			v.state = Connected // It usually reconnects immediately: see reviewViews.
 		}
 		s.samples.lose(s.now, c.Lost)
+	}
+	v.began = v.at
+	if before := n.sees[peer]; before.state == Silent {
+		v.began = before.began
 	}
 	n.sees[peer] = v
 	if v.state == Left && s.haveMostSeenLeave(peer) {

@@ -101,7 +101,7 @@ func TestANodeThatIsKilled(t *testing.T) {
 	w.pass(20 * time.Second)
 	w.each(zrelog.Exit, "expired", 4)
 	w.want(t, "gone", Missing, "n4 is missing")
-	if row := w.Rows()[len(w.Rows())-1]; row.Who()+row.What() != "n4 went missing" || row.Detail() != "Seen by all 9" {
+	if row := w.Rows()[len(w.Rows())-1]; row.Who()+row.What() != "n4 went missing" || row.Detail() != "Frozen, powered off or unreachable. Seen by all 9" {
 		t.Errorf("%s%s: %s", row.Who(), row.What(), row.Detail())
 	}
 	w.pass(time.Minute)

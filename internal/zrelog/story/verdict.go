@@ -20,9 +20,10 @@ type Verdict struct {
 	Nodes  []zre.ID // the nodes concerned; empty for a partition
 }
 
-// Verdict returns the overall state. Set past to get its texts in the past tense.
-func (s *Story) Verdict(past bool) Verdict {
-	v := s.verdict(past)
+// Verdict returns the overall state. Set past to get its texts in the past tense. It ignores the
+// dismissed nodes while they are missing.
+func (s *Story) Verdict(past bool, dismissed ...zre.ID) Verdict {
+	v := s.verdict(past, dismissed)
 	var names []string
 	for _, n := range s.order {
 		if n.state == Unknown && n.known != 0 {
@@ -47,7 +48,7 @@ func (s *Story) Verdict(past bool) Verdict {
 }
 
 // verdict returns the overall state of the nodes whose states are known.
-func (s *Story) verdict(past bool) Verdict {
+func (s *Story) verdict(past bool, dismissed []zre.ID) Verdict {
 	is, are, see := "is", "are", "see"
 	if past {
 		is = "was"
@@ -59,7 +60,9 @@ func (s *Story) verdict(past bool) Verdict {
 	for _, n := range s.order {
 		switch n.state {
 		case Silent, Missing:
-			bad = append(bad, n)
+			if n.state == Silent || !slices.Contains(dismissed, n.id) {
+				bad = append(bad, n)
+			}
 		case Connected, Quiet:
 			here++
 		}
@@ -125,7 +128,7 @@ func (s *Story) partitionVerdict(past bool, is string) Verdict {
 
 func badVerdict(bad []*node, others, is, are string) Verdict {
 	v := Verdict{State: Missing, Sign: "one"}
-	first, last, silent := bad[0].since, bad[0].since, 0
+	first, last, silent, exited := bad[0].since, bad[0].since, 0, 0
 	var names []string
 	for _, n := range bad {
 		v.Nodes = append(v.Nodes, n.id)
@@ -134,6 +137,9 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		last = max(last, n.since)
 		if n.state == Silent {
 			silent++
+		}
+		if n.hasExited {
+			exited++
 		}
 	}
 	word := "missing or not answering"
@@ -148,7 +154,13 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		n := bad[0]
 		v.Title = fmt.Sprintf("%s %s %s", n.title(), is, word)
 		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
-	case silent == 0 && last-first < int64(mergeWindow):
+		if n.state == Missing {
+			v.Detail = causeOf(n.hasExited) + ". " + v.Detail
+		}
+	case exited == len(bad):
+		v.Title = fmt.Sprintf("%s %s missing", usertext.Count(len(bad), "node"), are)
+		v.Detail = fmt.Sprintf("%s: %s. %s", causeOf(true), some(names), others)
+	case silent+exited == 0 && last-first < int64(mergeWindow):
 		v.Title = usertext.Count(len(bad), "node") + " went missing together"
 		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
 	default:

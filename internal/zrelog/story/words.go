@@ -120,7 +120,9 @@ func (r *Row) Detail() string {
 		seen = some(r.Names) // Who only counts them
 	}
 	switch r.Kind {
-	case Came, WentLost, NoAnswer:
+	case WentLost:
+		return strings.TrimSuffix(causeOf(r.exited)+". "+seen, ". ")
+	case Came, NoAnswer:
 		if r.over {
 			return "For " + lasting(r.Lasting)
 		}
@@ -149,6 +151,14 @@ func (r *Row) Detail() string {
 		}
 	}
 	return ""
+}
+
+// causeOf returns why a node is missing.
+func causeOf(hasExited bool) string {
+	if hasExited {
+		return "Crashed or killed"
+	}
+	return "Frozen, powered off or unreachable"
 }
 
 // grouped formats a number with commas between thousands.

@@ -169,7 +169,10 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		defer offers.Close()
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
-	return runAnnounced(cmd, flags.JSON, col, web, access.token, func() { pruned.Run(ctx, cfg.Logger) })
+	if err = runAnnounced(cmd, flags.JSON, col, web, access.token, func() { pruned.Run(ctx, cfg.Logger) }); err == nil {
+		markStop(s, time.Now(), cfg.Logger)
+	}
+	return err
 }
 
 // runAnnounced prints where col and its page can be reached, calls run, and closes col. web is empty without a page.

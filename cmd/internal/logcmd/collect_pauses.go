@@ -14,9 +14,10 @@ import (
 const (
 	// clockCheckInterval is how often watchPauses reads the clock.
 	clockCheckInterval = time.Second
-	// shortestPause is the shortest gap that is recorded. During shorter ones, reports are buffered in
-	// their connections.
-	shortestPause = 20 * time.Second
+	// shortestPause is the shortest gap that is recorded.
+	shortestPause = 3 * time.Second
+	// stopTimeout limits the wait for the record of a stop, which only makes the next pause more exact.
+	stopTimeout = 2 * time.Second
 )
 
 // markStart records the gap between the end of the log and now. It does nothing if the log is
@@ -37,6 +38,17 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	p := logpause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
 	if err := s.Append(ctx, []zrelog.Record{pauseRecord(p)}); err != nil {
 		log.Warn("cannot record the collector's start", "err", err)
+	}
+}
+
+// markStop ends the log with a record, so that the next pause begins now and not with the last report.
+func markStop(s store.Store, now time.Time, log *slog.Logger) {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	at := now.UnixNano()
+	stop := zrelog.Record{Time: at, Received: at, Name: "collector", Level: zrelog.Info, Event: zrelog.Status, Text: "collector stopped"}
+	if err := s.Append(ctx, []zrelog.Record{stop}); err != nil {
+		log.Debug("cannot record the collector's stop", "err", err)
 	}
 }
 

@@ -102,9 +102,21 @@ test("nodes come, leave, and are killed", async (t) => {
   await happened(page, "bob went missing").waitFor();
   await shot(page, "killed");
   await page.getByRole("button", { name: "Show bob" }).click();
+  await page.locator(".info").getByText("It crashed or was killed").waitFor();
+  const crashed = Date.now();
+  await end(anna, "SIGKILL");
+  await sentence(page, "2 nodes are missing");
+  await page.getByRole("button", { name: "Not expected back" }).click();
+  await sentence(page, "anna is missing");
+  await page.locator(".tally", { hasText: "1 missing" }).waitFor();
+  await page.getByRole("button", { name: "Show anna" }).click();
   await page.getByRole("button", { name: "Not expected back" }).click();
   await sentence(page, "All is well");
-  await end(anna);
+  await page.locator(".answer", { hasText: "2 nodes, and they see each other" }).waitFor();
+  await page.goto(`${url}#nodes?at=${crashed}`);
+  await sentence(page, "bob was missing");
+  await page.keyboard.press("l");
+  await sentence(page, "All is well");
   await end(carol);
   await page.waitForFunction(() => !document.querySelector(".tile.connected b")?.textContent?.includes("carol"));
 });
@@ -153,14 +165,40 @@ test("the time strip shows the past", async (t) => {
   await strip.fill(String(Math.round((gone - Date.now()) / 1000) - 3));
   await tile(page, "eve", "connected").waitFor();
   await shot(page, "past");
+  await page.waitForURL(/#nodes\?at=\d+$/);
+  await page.reload();
+  await page.locator(".player.past").waitFor();
+  await tile(page, "eve", "connected").waitFor();
+  await page.getByLabel("Time range").selectOption({ label: "15 min" });
   await page.keyboard.press("l");
   await tile(page, "eve", "missing").waitFor();
   await page.keyboard.press("p");
-  await page.locator("h1", { hasText: /was missing|went missing/ }).waitFor();
+  await page.locator("h1", { hasText: /(was|were|went) missing/ }).waitFor();
   await page.keyboard.press("l");
   await page.getByRole("tab", { name: "Over time" }).click();
   await page.locator(".chart svg").first().click(); // in its middle
   await page.waitForFunction(() => Math.abs(document.querySelector("input[type=range]").value - -450) < 20);
+});
+
+test("a filter finds a node that appears later", async (t) => {
+  const page = await open(t);
+  page.removeAllListeners("console"); // The browser reports each rejected request.
+  await page.goto(`${url}#log?node=latecomer&event=all`);
+  await page.locator(".failure", { hasText: "latecomer" }).waitFor();
+  const late = node("latecomer");
+  await page.getByText("Following").waitFor();
+  assert.equal(await page.locator(".failure").count(), 0);
+  await end(late);
+});
+
+test("the past reports a lost collector", async (t) => {
+  const page = await open(t);
+  page.removeAllListeners("console"); // The browser reports each failed request.
+  await page.route("**/live?*", (route) => route.abort());
+  await page.goto(`${url}#nodes?at=${Date.now() - 5000}`);
+  await page.reload();
+  await page.locator(".player.past").waitFor();
+  await sentence(page, "No contact with the collector");
 });
 
 test("tabs in the background leave their connection to others", async (t) => {

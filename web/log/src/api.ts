@@ -22,6 +22,7 @@ export interface MeshNode {
   since: number; // when it entered this state
   connected?: number; // when its current connection began
   heard?: number; // approximate time of its last response, if it is unresponsive
+  cause?: "exited" | "unresponsive"; // why it is missing
   groups: string[];
   offers: string[]; // services, map/NAME and lease/NAME
   leads?: string[];
@@ -147,17 +148,7 @@ export function encodeQuery(query: Query): string {
 }
 
 // ResponseError is an error that the collector has returned.
-class ResponseError extends Error {
-  constructor(
-    message: string,
-    readonly status: number,
-  ) {
-    super(message);
-  }
-}
-
-// isRejected reports whether the request itself was at fault, so that repeating it would not help.
-export const isRejected = (error?: Error) => error instanceof ResponseError && error.status < 500;
+class ResponseError extends Error {}
 
 // explain returns the reason why get failed.
 export const explain = (error: Error) =>
@@ -171,6 +162,6 @@ interface GetOptions {
 export async function get<T>(path: string, query: Query, { signal, reviver }: GetOptions = {}): Promise<T> {
   const response = await fetch(`api/v1/${path}?${encodeQuery(query)}`, { credentials: "same-origin", signal });
   const body = await response.text();
-  if (!response.ok) throw new ResponseError(body.trim() || response.statusText, response.status);
+  if (!response.ok) throw new ResponseError(body.trim() || response.statusText);
   return JSON.parse(body, reviver) as T;
 }

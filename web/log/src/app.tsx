@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Health, Mesh, MeshNode } from "./api";
-import { get } from "./api";
+import { encodeQuery, get } from "./api";
 import { Contact } from "./contact";
 import { Events } from "./events";
 import { Explore } from "./explore/explore";
@@ -11,8 +11,8 @@ import { Info } from "./info";
 import { hostsOf, Nodes, tallies } from "./nodes";
 import type { Page } from "./page";
 import { byName, labels, offering, stored } from "./page";
-import { Player } from "./player";
-import { linkTo, navigate, useRoute } from "./route";
+import { Player, spanFor } from "./player";
+import { linkTo, navigate, useRoute, useTimeShown } from "./route";
 import { Offers } from "./shared";
 import { OverTime } from "./time";
 import { clock } from "./words";
@@ -42,17 +42,21 @@ const empty: Mesh = {
 
 const leftFor = 600_000; // how long a node is still shown after it has left, in ms
 
+// outageOf identifies the current state of a node, so that a forgotten node is shown again when that changes.
+const outageOf = (n: MeshNode) => `${n.id} ${n.since}`;
+
 export function App() {
   useTick();
   const { mesh: current, lost, offset } = useLive();
-  const [at, setAt] = useState<number | null>(null);
-  const [span, setSpan] = useState(3_600_000);
   const route = useRoute();
+  const [at, setAt] = useTimeShown(route);
+  const [span, setSpan] = useState(() => spanFor(at));
   const view = tabs.find(([name]) => name === route.view)?.[0] ?? "nodes";
   const isLog = view === "log"; // it fills the page, and has its own search, time range and keys
-  const queries = useRef<Partial<Record<View, string>>>({}); // each tab keeps its filters
-  queries.current[view] = route.query;
-  const setView = (next: View) => navigate(linkTo({ view: next, query: queries.current[next] ?? "" }));
+  const logQuery = useRef(""); // the log view keeps its filters
+  if (isLog) logQuery.current = route.query;
+  const setView = (next: View) =>
+    navigate(linkTo({ view: next, query: next === "log" ? logQuery.current : encodeQuery({ at }) }));
   const [arrange, setArrange] = useState("");
   const [chosen, setChosen] = useState("");
   const [find, setFind] = useState("");
@@ -62,17 +66,19 @@ export function App() {
   const outdated = current?.stalled ?? (lost && lost + offset); // when the data became stale
   const live = outdated || Date.now() + offset;
   const past = !isLog && at !== null && before !== undefined;
-  const mesh = (past ? before : current) ?? empty;
+  // The collector judges the mesh without the forgotten nodes. The past still has them.
+  const without = (current?.nodes ?? []).filter((n) => forgotten.includes(outageOf(n))).map((n) => n.id);
+  const remaining = useAsked<Mesh>(without.length ? `${without} ${current?.at}` : null, () => get("mesh", { without }));
+  const mesh = (past ? before : (remaining ?? current)) ?? empty;
   const now = past ? mesh.at : live;
-  const gone = (id: string, since: number) => forgotten.includes(`${id} ${since}`);
   const hasLeftLongAgo = (n: MeshNode) => n.is === "left" && now - n.since > leftFor;
   const nodes = useMemo(
     () =>
       mesh.nodes
-        .filter((n) => !gone(n.id, n.since) && !hasLeftLongAgo(n))
+        .filter((n) => !hasLeftLongAgo(n))
         .map(offering)
         .sort(byName),
-    [mesh, forgotten, Math.floor(now / 10_000)],
+    [mesh, Math.floor(now / 10_000)],
   );
   const step = Math.max(5000, span / 500);
   const healthKey = `${span} ${mesh.verdict.state} ${Math.floor(live / step)} ${current?.row}`;
@@ -125,7 +131,7 @@ export function App() {
     return () => document.removeEventListener("keydown", on);
   }, []);
 
-  const verdict = judge(page, lost && lost + offset, forgotten.length > 0, chosen, view, setView);
+  const verdict = judge(page, lost && lost + offset, chosen, view, setView);
   useEffect(() => {
     const stateIcon = verdict.state === "connected" ? "✓" : "!";
     document.title = `${past ? "⏲" : stateIcon} ${mesh.name}: ${verdict.title}`;
@@ -138,7 +144,7 @@ export function App() {
   const shown = isInSidebar || hasNothingShared ? "nodes" : view;
   const forget = () => {
     if (!node) return;
-    const next = [...forgotten, `${node.id} ${node.since}`].slice(-200);
+    const next = [...forgotten, outageOf(node)].slice(-200);
     setForgotten(next);
     stored("forgotten", next);
     setChosen("");
@@ -182,34 +188,19 @@ export function App() {
 }
 
 // judge adjusts the server's verdict with state that only the page knows.
-function judge(
-  p: Page,
-  lost: number,
-  hasForgotten: boolean,
-  chosen: string,
-  view: View,
-  setView: (v: View) => void,
-): Answer {
+function judge(p: Page, lost: number, chosen: string, view: View, setView: (v: View) => void): Answer {
   const v: Answer = { ...p.mesh.verdict };
-  if (lost && !p.past) {
+  if (lost) {
+    const stale = p.past ? "No other time can be shown. " : "Showing the last known state. ";
     return {
       state: "unknown",
       sign: "off",
       title: "No contact with the collector",
-      detail: `Since ${clock(lost)}. ${p.mesh.at ? "Showing the last known state. " : ""}Retrying every second.`,
+      detail: `Since ${clock(lost)}. ${p.mesh.at ? stale : ""}Retrying every second.`,
       nodes: [],
     };
   }
   const left = v.nodes.filter((id) => p.nodes.some((n) => n.id === id));
-  if (hasForgotten && v.state === "missing" && v.sign === "one" && !left.length) {
-    return {
-      state: "connected",
-      sign: "ok",
-      title: "All is well",
-      detail: `${p.nodes.length} nodes. Nodes marked as not expected back are hidden.`,
-      nodes: [],
-    };
-  }
   const isAboutLinks = v.sign === "split" || v.state === "quiet";
   if (isAboutLinks && view !== "contact") v.act = ["Who sees whom", () => setView("contact")];
   else if (v.state === "missing" && left.length && !left.includes(chosen)) {

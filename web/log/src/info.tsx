@@ -9,6 +9,11 @@ import { Close, Sign } from "./signs";
 import { Strip, spanName, story } from "./strip";
 import { clock, lasting, upper, when } from "./words";
 
+const causes = {
+  exited: "It crashed or was killed: its host refused connections to it.",
+  unresponsive: "It stopped answering: it is frozen, powered off or unreachable.",
+};
+
 function state(n: MeshNode, p: Page): string {
   switch (n.is) {
     case "connected": {
@@ -21,7 +26,7 @@ function state(n: MeshNode, p: Page): string {
     case "silent":
       return `No answer for ${lasting(p.now - (n.heard ?? n.since))}. It will be marked as missing when its peers time out.`;
     case "missing":
-      return `Missing: no answer for ${lasting(p.now - (n.heard ?? n.since))}.`;
+      return `Missing for ${lasting(p.now - (n.heard ?? n.since))}. ${causes[n.cause ?? "unresponsive"]}`;
   }
   return upper(trouble(n, p.now));
 }

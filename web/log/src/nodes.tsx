@@ -28,7 +28,8 @@ export function trouble(n: MeshNode, now: number, short = false): string {
       return `${n.is}${separator} ${age}`;
     case "silent":
     case "missing":
-      return `${n.is === "silent" ? "no answer" : "missing"}${separator} ${lasting(now - (n.heard ?? n.since), short)}`;
+      if (n.cause === "exited") return `crashed ${lasting(now - (n.heard ?? n.since), short)} ago`;
+      return `no answer${separator} ${lasting(now - (n.heard ?? n.since), short)}`;
     case "left":
       return `left ${age} ago`;
   }

@@ -10,6 +10,12 @@ export const spans: [number, string][] = [
   [604_800, "7 days"],
 ];
 
+// spanFor returns the shortest time range of at least an hour that includes a time, in ms.
+export function spanFor(at: number | null): number {
+  const age = Math.max(3600, at === null ? 0 : (Date.now() - at) / 1000);
+  return 1000 * (spans.find(([seconds]) => seconds >= age)?.[0] ?? 604_800);
+}
+
 // tickSteps are the possible intervals between the labels of the time axis, in seconds.
 const tickSteps = [60, 300, 600, 1800, 3600, 7200, 14_400, 43_200, 86_400, 172_800];
 

@@ -1,6 +1,6 @@
 // The URL's fragment holds the view and its parameters, as in #log?text=pump. Unlike a query, a fragment
 // survives the redirect that exchanges ?token= for a cookie.
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 
 export interface Route {
   view: string;
@@ -29,4 +29,29 @@ export function useRoute(): Route {
     return () => window.removeEventListener("hashchange", update);
   }, []);
   return route;
+}
+
+const addressDelay = 300; // browsers limit how often the address may change, as it would during a drag; in ms
+
+function timeOf({ query }: Route): number | null {
+  const at = new Date(Number(new URLSearchParams(query).get("at"))).getTime();
+  return at > 0 && at <= 2 ** 43 ? at : null; // the collector accepts no later time
+}
+
+// useTimeShown returns the selected time, or null for the present. It is part of the address, as in
+// #nodes?at=1767225600000, except in the log view, which has its own time range.
+export function useTimeShown(route: Route): [number | null, (at: number | null) => void] {
+  const [at, setAt] = useState(() => timeOf(route));
+  useLayoutEffect(() => {
+    if (route.view !== "log") setAt(timeOf(route));
+  }, [route]);
+  useEffect(() => {
+    const timer = window.setTimeout(() => {
+      const shown = currentRoute();
+      if (shown.view === "log" || timeOf(shown) === at) return;
+      history.replaceState(null, "", linkTo({ view: shown.view || "nodes", query: at === null ? "" : `at=${at}` }));
+    }, addressDelay);
+    return () => window.clearTimeout(timer);
+  }, [at]);
+  return [at, (next) => setAt(next === null ? null : Math.round(next))];
 }

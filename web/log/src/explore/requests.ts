@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { isRejected } from "../api";
 
 // Between two polls, the collector rests for restFactor times as long as the last one took, within these limits in ms.
 const minRest = 1000;
@@ -12,8 +11,8 @@ export interface Loaded<T> {
   retry(): void;
 }
 
-// useLoaded calls load once, or repeatedly if polls is true. It does not poll in a hidden tab, or after the
-// collector has rejected the request. Unmounting aborts the request, which cancels its query in the store.
+// useLoaded calls load once, or repeatedly if polls is true. It does not poll in a hidden tab. It does after an
+// error, because an unknown node may appear. Unmounting aborts the request, which cancels its query in the store.
 export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, polls: boolean): Loaded<T> {
   const [state, setState] = useState<{ value?: T; error?: Error }>({});
   const [attempt, setAttempt] = useState(0);
@@ -36,7 +35,7 @@ export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, polls: b
       );
       if (signal.aborted) return;
       setState((before) => ({ ...before, ...result }));
-      if (!polls || isRejected(result.error)) return;
+      if (!polls) return;
       const rest = restFactor * (performance.now() - start);
       timer = window.setTimeout(poll, Math.min(Math.max(rest, minRest), maxRest));
     };

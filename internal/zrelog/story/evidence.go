@@ -34,8 +34,11 @@ func (n *node) isLost() bool { return n.alive < n.lostAt }
 // statusDue returns the time by which n reports again if it keeps running. Its statusInterval must be known.
 func (n *node) statusDue() int64 { return n.last + n.statusInterval + int64(reportDelay) }
 
-// returnedAt returns when n last started, resumed or reconnected.
-func (n *node) returnedAt() int64 { return max(n.first, n.connectedAt, n.resumedAt) }
+// hasJustReturned reports whether n has started, resumed or reconnected since peer lost it, and may still be connecting.
+func (s *Story) hasJustReturned(n, peer *node) bool {
+	returned := max(n.first, n.connectedAt, n.resumedAt)
+	return peer.sees[n].began <= returned && s.now-returned <= int64(discoveryTime)
+}
 
 // reviewViews updates the views whose next report should have arrived by now.
 func (s *Story) reviewViews() {

@@ -112,10 +112,10 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 	pairs := 0
 	// A node that has just returned and its peers still have each other's exits on record.
 	areApart := func(a, b *node) bool {
-		isReconnecting := s.split == 0 && s.now-max(a.returnedAt(), b.returnedAt()) <= int64(discoveryTime)
 		if !s.arePartitioned(a, b) {
 			return false
 		}
+		isReconnecting := s.split == 0 && (s.hasJustReturned(a, b) || s.hasJustReturned(b, a))
 		s.unsettled = s.unsettled || isReconnecting
 		return !isReconnecting
 	}

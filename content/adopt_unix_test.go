@@ -219,6 +219,10 @@ func TestALinkOutOfAnAdoptedTreeIsNotMovedAside(t *testing.T) {
 	check.Equal(t, "the reason", err != nil && strings.Contains(err.Error(), "stays as it is"), true)
 	check.Equal(t, "the link", check.Must(os.Readlink(l.path("tree/python"))), "/usr/bin/python3")
 	l.must(l.deliver(l.ann, "tree/inner", "a file", "644"))
+
+	l.must(l.deliver(l.ann, "created/a", "a", "755/644"))
+	hosttest.Symlink(t, "/usr/bin/python3", l.path("created/python"))
+	l.must(l.deliver(l.ann, "created/python", "only an adopted tree keeps it", "755/755"))
 }
 
 func TestALostRecordGivesNobodyTheTree(t *testing.T) {

@@ -49,11 +49,16 @@ func (l *openingLab) chmod(name, modes string) {
 
 // update replaces a copy. meanwhile runs after the guard has seen the old one.
 func (l *openingLab) update(name, modes string, meanwhile func()) {
+	check.NoError(l, l.tryUpdate(name, modes, meanwhile))
+}
+
+func (l *openingLab) tryUpdate(name, modes string, meanwhile func()) error {
 	e := announced(name, []byte("new"))
 	e.Modes = modes
 	p := check.Must(l.s.Create(l.ctx, e))
 	check.Must(p.WriteAt([]byte("new"), 0))
-	check.Must(p.Commit(fileguard.With(l.ctx, func(filemq.SHA256, bool) error { meanwhile(); return nil }), e))
+	_, err := p.Commit(fileguard.With(l.ctx, func(filemq.SHA256, bool) error { meanwhile(); return nil }), e)
+	return err
 }
 
 func (l *openingLab) want(modes map[string]string) {
@@ -85,10 +90,26 @@ func TestAnOpeningTakesNothingFromThoseWhoHadAccess(t *testing.T) {
 	l.want(map[string]string{"d": openedDir, "d/b": "-rw-r-----"})
 }
 
+func TestEachStepOfAnOpeningClosesTheCopies(t *testing.T) {
+	l := newOpeningLab(t)
+	l.chmod("d/a", "750/644")
+	l.chmod("d/a", "755/644")
+	l.want(map[string]string{"d": openedDir, "d/b": closedCopy})
+}
+
 func TestClosingACopyDoesNotFailItsUpdate(t *testing.T) {
 	l := newOpeningLab(t)
 	l.update("d/b", "755/644", func() { l.chmod("d/a", "755/644") })
 	l.want(map[string]string{"d": openedDir, "d/b": openCopy})
+}
+
+func TestClosingACopyDoesNotHideAnEdit(t *testing.T) {
+	l := newOpeningLab(t)
+	err := l.tryUpdate("d/b", "755/644", func() {
+		check.NoError(t, os.WriteFile(filepath.Join(l.dir, "d/b"), []byte("edited"), 0))
+		l.chmod("d/a", "755/644")
+	})
+	check.Equal(t, "the update is refused", errors.Is(err, filemq.ErrChanged), true)
 }
 
 func TestAnEditedCopyOpensOnlyAsFarAsItsSource(t *testing.T) {

@@ -69,6 +69,7 @@ func TestASecondSpellingIsAConflict(t *testing.T) {
 		check.NoError(t, deliver(t, s, first+".d/a", []byte("first")))
 		write(t, cfg.Dir, first, "edited")
 		rescanned(t, s, first, first+".d/a")
+		check.NoError(t, s.index.rewrite()) // so that only the record of the edit remains
 		check.NoError(t, s.Close())
 
 		s = open(t, cfg)

@@ -95,8 +95,6 @@ func (s *standing) join(name string, isAdopted bool) {
 	r := newReplica(s.world, name, isAdopted)
 	s.replicas = append(s.replicas, r)
 	if isAdopted {
-		s.put("common", node{"so that the source has most of the copy's files", 0o644})
-		s.put("shared", node{"even if the user removes one", 0o644})
 		check.NoError(s.t, os.MkdirAll(r.dir, 0o755))
 		for _, name := range names(s.source) {
 			s.write(filepath.Join(r.dir, name), s.source[name])

@@ -115,7 +115,7 @@ type Indexed[Entry any] struct {
 type Surveyed[Entry any] struct {
 	Entry    Entry
 	Modes    string // as they are announced, without those of its directories
-	Revision uint64 // of its last change
+	Revision uint64 // when it last changed
 }
 
 // Digests are those of a file. SHA1 is zero for a large one.

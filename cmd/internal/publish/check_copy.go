@@ -107,8 +107,8 @@ type treeCheck struct {
 	ask     rollout.Comparer
 	tree    *mirrorTree
 	copies  map[string]mirror.Copy
-	digests map[string]string         // of the files that have been read
-	kinds   map[string]differenceKind // of the differences so far
+	digests map[string]string         // the files that have been read
+	kinds   map[string]differenceKind // the differences so far
 }
 
 func (t *treeCheck) run(ctx context.Context, source *sourceReading) error {

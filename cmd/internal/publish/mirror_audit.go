@@ -32,7 +32,7 @@ type surveyedTree struct {
 type surveyedEntry struct {
 	sha256   string // "" for a directory
 	access   disk.Access
-	revision uint64 // of the last change of a file
+	revision uint64 // when a file last changed
 	isEmpty  bool
 }
 

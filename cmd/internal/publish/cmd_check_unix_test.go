@@ -1,0 +1,68 @@
+//go:build long && unix
+
+package publish
+
+import (
+	"crypto/sha1"
+	"crypto/sha256"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+)
+
+func TestCheckReportsModesAndSkippedFiles(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	l.publish("--mirror", 0)
+	l.publish("--mirror --check --json", 0, `"name":"lab","ok":true,"differences":0`)
+	hosttest.Chmod(t, l.copy+"/a", 0o755)
+	l.publish("--mirror --check --json", 1, `"file":"tree/a","kind":"other-mode"`, `"ok":false,"differences":1`)
+	l.publish("--mirror", 0)
+
+	check.NoError(t, os.Symlink("/outside", l.src+"/link"))
+	l.publish("--mirror --check", 1, "identical", "could not send 1 link")
+	check.NoError(t, os.Symlink("/outside", l.copy+"/link"))
+	l.publish("--mirror --check", 0)
+	hosttest.WriteFiles(t, l.src, "line\nbreak")
+	l.publish("--mirror --check", 1, "unsupported file name")
+}
+
+func TestARunRepairsWhatTheCheckHasFoundBehindACachedDigest(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	l.publish("--mirror", 0)
+	hosttest.WriteFile(t, l.src+"/a", "x")
+	index, info := loadIndex([]string{l.src}), check.Must(os.Stat(l.src+"/a"))
+	index.Remember(l.src+"/a", info, hooks.Digests{SHA1: sha1.Sum([]byte("a")), SHA256: sha256.Sum256([]byte("a"))})
+	check.NoError(t, index.save(maps.All(map[string]fs.FileInfo{l.src + "/a": info})))
+	l.publish("--mirror", 0)
+	l.want("a=a b=b d/c=d/c")
+
+	l.publish("--mirror --check", 1, "other content  tree/a")
+	l.publish("--mirror", 0)
+	l.want("a=x b=b d/c=d/c")
+}
+
+func TestCheckObeysTheRosterAndTheRole(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	r := meshtest.NewRoster(t, "s1 publish tree\ns1 publish tree/a*", "lab copies", "s1", "other")
+	port, src, in := clitest.Port(t), t.TempDir()+"/tree", t.TempDir()
+	hosttest.WriteFiles(t, src, "a", "denied")
+	hosttest.WriteFiles(t, in+"/tree", "a", "denied", "private")
+	clitest.StartReceiver(t, port, in, "lab", "--archive", "--roster", r.Dir("lab"))
+	clitest.StartReceiver(t, port, t.TempDir(), "other", "--archive", "--roster", r.Dir("other"))
+	args := clitest.OnLoopback(port, "publish", src, "--mirror", "--check", "--role", "copies", "--roster", r.Dir("s1"))
+	code, stdout, stderr := clitest.Execute(t, "", args...)
+	check.Equal(t, "the exit code", code, 1)
+	check.Equal(t, "the receivers in "+stdout, strings.Count(stdout, "\n") == 1 && strings.HasSuffix(stdout, ": identical\n"), true)
+	check.Equal(t, "the denial in "+stderr, strings.Contains(stderr, filepath.Join(src, "denied")+": s1 may not publish"), true)
+}

@@ -203,16 +203,15 @@ func (a *treeAudit) repair(due []mirror.Difference) (err error) {
 	return err
 }
 
-// filesIn returns one file below each directory, because the mode of a directory is sent with those of its files.
+// filesIn returns the files below some directories. The mode of a directory is sent with theirs, and a receiver keeps
+// a file closed in a directory that opens until it has been announced again.
 func (a *treeAudit) filesIn(dirs map[string]bool) (files []hooks.File) {
 	for name, e := range a.source.entries {
-		isNeeded := false
-		for dir := name; dir != "." && e.sha256 != ""; {
+		dir := path.Dir(name)
+		for dir != "." && !dirs[dir] {
 			dir = path.Dir(dir)
-			isNeeded = isNeeded || dirs[dir]
-			delete(dirs, dir)
 		}
-		if isNeeded {
+		if dirs[dir] && e.sha256 != "" {
 			files = append(files, hooks.File{Group: a.ask.Top.Group, Name: a.source.name + "/" + name})
 		}
 	}

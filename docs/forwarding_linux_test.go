@@ -147,6 +147,11 @@ func TestForwardFile(t *testing.T) {
 		{"same first line and size", "echo one >log; echo a >>log; forward; mv log log.1; echo one >log; echo b >>log; ", "one a one b"},
 		{"copy in progress", "seq 2 >log; forward; head -c 3 log >log.1; forward; cp log log.1; : >log; ", "1 2"},
 		{"line after the copy", "echo one >log; cp log log.1; echo two >>log; forward; : >log; fails; ", "one two"},
+		{"full disk", "echo one >log; forward; for n in 2 3; do echo $n >>log; ln -s /dev/full new; forward; done; ", "one 2 3"},
+		{"full disk from the start", "echo one >log; ln -s /dev/full new; fails 2>errors; grep 'free space' errors; rm new; ", "one one"},
+		{"not created again", "echo one >log; forward; echo two >>log; mv log log.1; forward; forward; : >log; ", "one two"},
+		{"never created", "rm log; fails; echo one >log; ", "one"},
+		{"replaced by a directory", "echo one >log; forward; mv log log.1; mkdir log; fails; rmdir log; : >log; ", "one"},
 		{"truncated during a run", "echo one >log; : >truncate; fails; ", "one"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

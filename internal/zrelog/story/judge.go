@@ -204,8 +204,8 @@ func (s *Story) setState(n *node, state State, t tally) {
 	}
 	n.hasExited = state == Missing && t.refused
 	n.addStretch(old)
-	if old == Silent {
-		s.endSilence(n)
+	if old == Silent && s.endSilence(n) {
+		return
 	}
 	if state == Connected && old == Unknown && n.connectedAt != 0 {
 		return // it is still there after a pause of the collector
@@ -351,9 +351,8 @@ func (s *Story) retire() {
 // isGoneForGood reports whether n is not expected to return. Like replaced, it marks the node that replaces n.
 func (s *Story) isGoneForGood(n *node) bool {
 	gone := time.Duration(s.now - n.since)
-	lostSight := n.state == Unknown && n.known != 0
 	switch {
-	case lostSight:
+	case n.isOutOfSight():
 		return s.replaced(n) || s.now-s.started > int64(shortLivedRetention)
 	case n.state == Missing:
 		return s.replaced(n) || gone > Expected

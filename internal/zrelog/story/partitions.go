@@ -49,17 +49,37 @@ func partitionsOf(nodes []*node, areApart func(a, b *node) bool) (parts [][]*nod
 	return parts
 }
 
+// partition is what has been reported of a network partition.
+type partition struct {
+	row       *Row
+	size      int              // the number of nodes on all sides
+	withdrawn map[zre.ID]int64 // see withdrawOutages: when the outage of each node began
+}
+
 // beginPartition adds a row for the start of a partition.
 func (s *Story) beginPartition() {
-	s.withdrawOutages()
 	if s.healed != 0 && s.now-s.healed < int64(discoveryTime) { // Its reports are still arriving.
-		s.split = s.lastSplit
+		s.split = s.lastSplit.row.At
 		s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool { return r.Kind == Joined && r.At == s.healed })
+		s.lastSplit.withdrawn = map[zre.ID]int64{}
+		s.withdrawOutages()
 		return
 	}
 	s.split = s.now
-	s.lastSplit = s.now
-	row := Row{At: s.now, Kind: SplitUp, Text: usertext.Count(len(s.parts[0]), "node")}
+	s.lastSplit = partition{row: s.row(Row{At: s.now, Kind: SplitUp}), withdrawn: map[zre.ID]int64{}}
+	s.describePartition()
+}
+
+// describePartition updates the row of a partition if it has more nodes than before. They notice it one by one.
+func (s *Story) describePartition() {
+	size := len(slices.Concat(s.parts...))
+	if size <= s.lastSplit.size {
+		return
+	}
+	s.lastSplit.size = size
+	s.withdrawOutages()
+	row := s.lastSplit.row
+	*row = Row{ID: row.ID, At: row.At, Last: s.now, Kind: SplitUp, Text: usertext.Count(len(s.parts[0]), "node")}
 	for i, part := range s.parts {
 		row.Lines += int64(len(part) * (len(s.order) - len(part)))
 		if i > 0 {
@@ -70,16 +90,15 @@ func (s *Story) beginPartition() {
 			}
 		}
 	}
-	s.row(row)
 }
 
 // withdrawOutages removes the outages that a new partition explains: until both sides have reported it, the nodes
 // on one side appear unresponsive. A node that has restarted or was gone for long had a real outage.
 func (s *Story) withdrawOutages() {
-	from := map[zre.ID]int64{}
+	from := s.lastSplit.withdrawn
 	for _, n := range slices.Concat(s.parts...) {
 		k := len(n.past)
-		if k == 0 {
+		if k == 0 || from[n.id] != 0 {
 			continue
 		}
 		last := n.past[k-1]
@@ -160,6 +179,8 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 	switch {
 	case len(s.parts) > 1 && s.split == 0:
 		s.beginPartition()
+	case len(s.parts) > 1 && s.now-s.split <= int64(nextReport):
+		s.describePartition()
 	case len(s.parts) <= 1 && s.split != 0:
 		s.endPartition(before)
 	}

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -58,6 +59,8 @@ type Row struct {
 	Host    string        // the nodes' host, if they share one
 	over    bool          // none of the nodes is silent anymore
 	ended   int           // number of nodes that are not silent anymore
+	expired []*node       // the silent nodes that have gone missing since
+	briefly time.Duration // like Lasting, but for the node that has recovered first
 	exited  bool          // the processes of the nodes have exited
 	found   bool          // the nodes connected before the log begins
 	subject *node
@@ -105,10 +108,6 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 	case Silent:
 		s.addNode(NoAnswer, n, 0)
 	case Missing:
-		if row := n.rowOfState; old == Silent && row != nil && row.Kind == NoAnswer && len(row.Nodes) == 1 {
-			row.Kind = WentLost
-			return
-		}
 		s.addNode(WentLost, n, 0)
 	case Left:
 		if old == Unknown && n.connectedAt == 0 && n.wasEntered {
@@ -123,15 +122,69 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 	}
 }
 
-// endSilence updates the row that reports n as not answering.
-func (s *Story) endSilence(n *node) {
+// endSilence updates the row that reports n as not answering, and reports whether that row also covers its new state.
+func (s *Story) endSilence(n *node) (isCovered bool) {
 	row := n.rowOfState
-	if row == nil || row.Kind != NoAnswer || n.state == Missing && len(row.Nodes) == 1 {
-		return // The row of a single node becomes that of the missing node.
+	if row == nil || row.Kind != NoAnswer {
+		return false
+	}
+	isCovered = n.state == Missing && (!n.hasExited || len(row.Nodes) == 1)
+	if isCovered {
+		row.expired = append(row.expired, n)
+	} else {
+		silence := time.Duration(n.since - n.heard)
+		row.Lasting = max(row.Lasting, silence)
+		row.briefly = min(cmp.Or(row.briefly, silence), silence)
 	}
 	row.ended++
-	row.over = row.ended >= len(row.Nodes)
-	row.Lasting = max(row.Lasting, time.Duration(n.since-n.heard))
+	switch {
+	case row.ended < len(row.Nodes):
+	case len(row.expired) == len(row.Nodes):
+		row.Kind = WentLost
+		row.expired = nil
+	default:
+		row.over = true
+		s.separateExpired(row)
+	}
+	return isCovered
+}
+
+// separateExpired moves the nodes that have gone missing from a row of silent nodes to a row of the same time.
+func (s *Story) separateExpired(silent *Row) {
+	if len(silent.expired) == 0 {
+		return
+	}
+	share := silent.Lines * int64(len(silent.expired)) / int64(len(silent.Nodes))
+	silent.Lines -= share
+	missing := s.row(Row{At: silent.At, Last: s.now, Kind: WentLost, Lines: share})
+	s.sortLastRow()
+	for _, n := range silent.expired {
+		silent.remove(n)
+		missing.Nodes = append(missing.Nodes, n.id)
+		missing.Names = append(missing.Names, n.title())
+		if n.rowOfState == silent {
+			n.rowOfState = missing
+		}
+	}
+	silent.expired = nil
+}
+
+// remove removes n from the nodes of a row.
+func (r *Row) remove(n *node) {
+	if i := slices.Index(r.Nodes, n.id); i >= 0 {
+		r.Nodes = slices.Delete(r.Nodes, i, i+1)
+		r.Names = slices.Delete(r.Names, i, i+1)
+	}
+}
+
+// markCollector records that n is a collector, which its peers may report after its own first record.
+func (n *node) markCollector() {
+	n.collector = true
+	if row := n.rowOfState; row != nil {
+		if i := slices.Index(row.Nodes, n.id); i >= 0 {
+			row.Names[i] = n.title()
+		}
+	}
 }
 
 // markExited records that the process of a missing node has exited.
@@ -171,10 +224,7 @@ func (s *Story) markShortLived(n *node) {
 	lines := int64(2)
 	if row := n.rowOfState; row != nil && row.isArrival() {
 		lines += row.Lines
-		if i := slices.Index(row.Nodes, n.id); i >= 0 {
-			row.Nodes = slices.Delete(row.Nodes, i, i+1)
-			row.Names = slices.Delete(row.Names, i, i+1)
-		}
+		row.remove(n)
 		if len(row.Nodes) == 0 {
 			s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool { return r == row })
 		}
@@ -309,11 +359,16 @@ func (s *Story) addOrMerge(key rowKey, row *Row, within time.Duration, c *Change
 		clear(s.open)
 	}
 	s.open[key] = s.row(*row)
-	if row.At < s.now { // It belongs among the earlier rows.
-		last := len(s.rows) - 1
-		place := sort.Search(last, func(i int) bool { return s.rows[i].At > row.At })
-		s.rows = slices.Insert(s.rows[:last], place, s.rows[last])
+	if row.At < s.now {
+		s.sortLastRow()
 	}
+}
+
+// sortLastRow moves the row that was just added to its place among the earlier ones.
+func (s *Story) sortLastRow() {
+	last := len(s.rows) - 1
+	place := sort.Search(last, func(i int) bool { return s.rows[i].At > s.rows[last].At })
+	s.rows = slices.Insert(s.rows[:last], place, s.rows[last])
 }
 
 // hostOf returns the host of an endpoint.

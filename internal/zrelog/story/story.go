@@ -157,7 +157,7 @@ type Story struct {
 	split     int64 // when the partition began; 0 if there is none
 	healing   int64 // since when the mesh has been fully or mostly connected
 	healed    int64 // when the last split ended
-	lastSplit int64 // when the last split began
+	lastSplit partition
 	rows      []*Row
 	open      map[rowKey]*Row
 	visits    *Row
@@ -319,7 +319,9 @@ func (s *Story) see(n, peer *node, c *Change) {
 		if peer.state != Connected {
 			peer.first = s.now
 		}
-		peer.collector = peer.collector || c.Collector
+		if c.Collector {
+			peer.markCollector()
+		}
 		peer.leaf = c.PeerLeaf
 		n.leaf = c.Leaf
 		n.reportsEnters = true
@@ -368,7 +370,7 @@ func (s *Story) see(n, peer *node, c *Change) {
 // node, if they report.
 func (s *Story) MarkCollector(id zre.ID) {
 	if n := s.node(id); n != nil {
-		n.collector = true
+		n.markCollector()
 	}
 }
 

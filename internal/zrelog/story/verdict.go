@@ -26,7 +26,7 @@ func (s *Story) Verdict(past bool, dismissed ...zre.ID) Verdict {
 	v := s.verdict(past, dismissed)
 	var names []string
 	for _, n := range s.order {
-		if n.state == Unknown && n.known != 0 {
+		if n.isOutOfSight() {
 			names = append(names, n.title())
 		}
 	}
@@ -42,10 +42,13 @@ func (s *Story) Verdict(past bool, dismissed ...zre.ID) Verdict {
 		v.Title = "No known problem"
 		v.Detail = unknown
 	default:
-		v.Detail += " " + unknown
+		v.Detail = strings.TrimSpace(v.Detail) + " " + unknown
 	}
 	return v
 }
+
+// isOutOfSight reports whether the state of n was known once, but has not been since the collector started.
+func (n *node) isOutOfSight() bool { return n.state == Unknown && n.known != 0 }
 
 // verdict returns the overall state of the nodes whose states are known.
 func (s *Story) verdict(past bool, dismissed []zre.ID) Verdict {
@@ -130,7 +133,9 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 	v := Verdict{State: Missing, Sign: "one"}
 	first, last, silent, exited := bad[0].since, bad[0].since, 0, 0
 	var names []string
+	var heard int64
 	for _, n := range bad {
+		heard = max(heard, n.heard)
 		v.Nodes = append(v.Nodes, n.id)
 		names = append(names, n.title())
 		first = min(first, n.since)
@@ -162,7 +167,7 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		v.Detail = fmt.Sprintf("%s: %s. %s", causeOf(true), some(names), others)
 	case silent+exited == 0 && last-first < int64(mergeWindow):
 		v.Title = usertext.Count(len(bad), "node") + " went missing together"
-		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
+		v.Detail = fmt.Sprintf("Last heard about {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(heard), some(names))
 	default:
 		v.Title = fmt.Sprintf("%s %s %s", usertext.Count(len(bad), "node"), are, word)
 		v.Detail = fmt.Sprintf("%s. %s", some(names), others)
@@ -172,10 +177,15 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 
 // others returns a text about the rest of the mesh.
 func (s *Story) others(here int, is, are, see string) string {
-	switch here {
-	case 0:
+	isAnyUnknown := slices.ContainsFunc(s.order, (*node).isOutOfSight)
+	switch {
+	case here == 0 && isAnyUnknown:
+		return ""
+	case isAnyUnknown:
+		return fmt.Sprintf("%s %s known to be online.", usertext.Count(here, "other node"), map[bool]string{true: is, false: are}[here == 1])
+	case here == 0:
 		return fmt.Sprintf("No other node %s online.", is)
-	case 1:
+	case here == 1:
 		return fmt.Sprintf("The other node %s healthy.", is)
 	}
 	if !s.allSee() {

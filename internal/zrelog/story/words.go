@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -123,6 +124,9 @@ func (r *Row) Detail() string {
 	case WentLost:
 		return strings.TrimSuffix(causeOf(r.exited)+". "+seen, ". ")
 	case Came, NoAnswer:
+		if r.over && r.Lasting-r.briefly > mergeWindow {
+			return "For " + lasting(r.briefly) + " to " + lasting(r.Lasting)
+		}
 		if r.over {
 			return "For " + lasting(r.Lasting)
 		}
@@ -138,7 +142,7 @@ func (r *Row) Detail() string {
 		}
 		return "Clean shutdown" + seen
 	case Visits:
-		return "Each lasted less than a minute: " + some(r.Names)
+		return "Each lasted less than a minute: " + some(slices.Compact(slices.Sorted(slices.Values(r.Names))))
 	case SplitUp:
 		return grouped(r.Lines) + " log records merged"
 	case Paused:

@@ -41,13 +41,24 @@ func TestOneSilentNodeRecoversAndAnotherGoesMissing(t *testing.T) {
 	lasted := silent.Lasting
 	w.addOtherRows(1, 0, zrelog.Text, Change{Text: "later"})
 	w.pass(24 * time.Second)
+	records := silent.Lines + 4 // and an Exit from each peer
 	w.each(zrelog.Exit, "expired", 3)
 	check.Equal(t, "the rows", w.story(), "5 nodes connected; n2 did not answer; n3 went missing; n1: later")
 	check.Equal(t, "the silence of n2", silent.Detail(), "For "+lasting(lasted))
 	missing := w.Rows()[2]
 	check.Equal(t, "the time of the failure", missing.At, silent.At)
+	if sum := silent.Lines + missing.Lines; sum > records {
+		t.Errorf("the rows count %d of %d records", sum, records)
+	}
 	w.each(zrelog.Exit, "refused", 3)
 	check.Equal(t, "its cause", missing.Detail(), "Crashed or killed")
+}
+
+func TestASilentNodeIsKilled(t *testing.T) {
+	w := meet(3)
+	w.freeze(2)
+	w.each(zrelog.Exit, "refused", 2)
+	check.Equal(t, "the rows", w.story(), "n1, n2 and n3 connected; n2 went missing")
 }
 
 func TestOneOfTwoSilentNodesIsKilled(t *testing.T) {
@@ -97,6 +108,8 @@ func TestTheVerdictDoesNotCallUnknownNodesOffline(t *testing.T) {
 func TestNodesNoticeAPartitionOneByOne(t *testing.T) {
 	w := meet(6)
 	w.pass(5 * time.Second)
+	earlier := Stretch{From: begin + int64(w.now-2*time.Second), To: begin + int64(w.now-time.Second), State: Silent}
+	w.Story.nodes[id(1)].past = []Stretch{earlier}
 	w.cut = func(a, b int) bool { return a > 4 && b <= 4 }
 	w.each(zrelog.Silent, "", 1, 2, 3, 4)
 	w.cut = func(a, _ int) bool { return a <= 3 }
@@ -105,6 +118,20 @@ func TestNodesNoticeAPartitionOneByOne(t *testing.T) {
 	w.cut = func(a, _ int) bool { return a == 4 }
 	w.each(zrelog.Silent, "", 5, 6)
 	check.Equal(t, "the rows", w.story(), "6 nodes connected; The network split in two: 4 nodes and 2")
+	check.Equal(t, "the outages of n1", fmt.Sprint(w.Nodes()[0].Past), fmt.Sprint([]Stretch{earlier}))
+}
+
+func TestTheRowOfAPartitionKeepsItsFirstSides(t *testing.T) {
+	w := meet(6)
+	w.cut = func(a, b int) bool { return a < 6 && b < 6 && (a <= 3) != (b <= 3) }
+	w.each(zrelog.Exit, "expired", 1, 2, 3, 4, 5)
+	w.pass(time.Minute)
+	w.cut = func(a, b int) bool { return (a <= 3) != (b <= 3) }
+	w.each(zrelog.Exit, "expired", 1, 2, 3, 4, 5, 6)
+	w.pass(2 * nextReport)
+	if !strings.Contains(w.story(), "split in two: 3 nodes and 2") || !strings.HasPrefix(w.Verdict(false).Detail, "3 nodes and 3 nodes") {
+		t.Errorf("the rows are %q, and the verdict is %q", w.story(), w.Verdict(false).Detail)
+	}
 }
 
 func TestACommandThatRunsOftenIsNamedOnce(t *testing.T) {

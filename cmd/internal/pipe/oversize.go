@@ -2,8 +2,8 @@ package pipe
 
 import "bytes"
 
-// Only the content of a message needs the room that maxLine gives it. The rest can take a hundred times the memory of
-// its text when it is decoded, or quoted in an error.
+// Only the content of a message needs the room that maxLine gives it: its body, and the strings in the attributes of a
+// log line or in an error. The rest can take a hundred times the memory of its text when it is decoded, or quoted.
 const (
 	// maxFieldBytes limits a line without its content.
 	maxFieldBytes = 4 << 20
@@ -17,6 +17,8 @@ const (
 func isOversized(line []byte) bool {
 	var previous []byte // the last string, unless a delimiter has followed it
 	size, depth := 0, 0
+	contentFrom := 0 // the depth of the open object whose strings are content, if any
+	arrays := 0      // the open ones; their strings are not content, because an array is encoded again
 	for size <= maxFieldBytes {
 		next := bytes.IndexAny(line, `"{[,]}`)
 		if next < 0 {
@@ -29,25 +31,38 @@ func isOversized(line []byte) bool {
 		switch delimiter {
 		case '"':
 			previous, line = cutString(line)
-			if depth != contentDepth || !isContentKey(key) {
+			isBody := depth == contentDepth && (isKey(key, "text") || isKey(key, "body64"))
+			if isContent := isBody || contentFrom > 0 && arrays == 0; !isContent {
 				size += len(previous) + len(`"`)
 			}
-		case '{', '[':
+		case '[':
+			arrays++
 			depth++
+			size += valueBytes
+		case ']':
+			arrays--
+			depth--
+		case '{':
+			hasContent := depth == contentDepth && isKey(key, "attrs") || depth == 1 && isKey(key, "error")
+			depth++
+			if hasContent && contentFrom == 0 {
+				contentFrom = depth
+			}
 			size += valueBytes
 		case ',':
 			size += valueBytes
-		default:
+		case '}':
+			if depth == contentFrom {
+				contentFrom = 0
+			}
 			depth--
 		}
 	}
 	return true
 }
 
-// isContentKey reports whether key names a field of body. It ignores case, as encoding/json does.
-func isContentKey(key []byte) bool {
-	return bytes.EqualFold(key, []byte("text")) || bytes.EqualFold(key, []byte("body64"))
-}
+// isKey reports whether key names a field. It ignores case, as encoding/json does.
+func isKey(key []byte, name string) bool { return bytes.EqualFold(key, []byte(name)) }
 
 // cutString splits text, which follows the opening quote of a JSON string, at the closing quote.
 func cutString(text []byte) (content, rest []byte) {

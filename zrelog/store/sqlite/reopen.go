@@ -63,7 +63,8 @@ func (s *Store) finishMove() {
 	if s.w == nil || s.opt.Existing || !s.w.moved() {
 		return
 	}
-	if err := s.reopenMoved(context.Background()); err != nil {
+	err := s.reopenMoved(context.Background())
+	if isDirRemoved := errors.Is(err, fs.ErrNotExist); err != nil && !isDirRemoved {
 		s.opt.Logger.Warn("the log was moved, and a new one cannot be started", "file", s.path, "err", err)
 	}
 }

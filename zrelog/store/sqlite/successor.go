@@ -29,13 +29,14 @@ const hasOnlyPosition = "n.first_filed IS " + emptyLifetime + " AND n.id NOT IN 
 
 // StartSuccessor creates a log at path that continues the one that was moved from there to previous. It has no
 // records, but its Last method knows the latest run of the store.MaxIdle nodes that were heard most recently. It gets
-// the owner and the permissions of previous, and is not created if that is impossible.
+// the owner and the permissions of previous, and is not created if that is impossible. Its owner may always write.
 func StartSuccessor(ctx context.Context, path, previous string) error {
 	old, err := Open(ctx, previous, Options{Existing: true})
 	if err != nil {
 		return err
 	}
 	access := disk.AccessOf(old.w.file)
+	access.Mode |= 0o600 // The old log may have been made read-only for the archive.
 	positions, err := old.w.positions(ctx)
 	if err = errors.Join(old.wrapError(err), old.Close()); err != nil {
 		return err

@@ -1,10 +1,12 @@
 package sqlite_test
 
 import (
+	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,6 +85,18 @@ func TestASuccessorHasTheOwnerAndPermissionsOfTheOldLog(t *testing.T) {
 	check.Equal(t, "access", disk.AccessOf(check.Must(os.Stat(path))), want)
 }
 
+func TestTheSuccessorOfAReadOnlyLogIsWritable(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("only root can rotate a read-only log")
+	}
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "mesh.db")
+	s := openFile(t, path, sqlite.Options{})
+	check.NoError(t, os.Chmod(path, 0o440))
+	rotate(t, s, path)
+	check.Equal(t, "mode", check.Must(os.Stat(path)).Mode(), 0o640)
+}
+
 func TestALogThatIsMovedWhileOpenGetsASuccessor(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("an open file cannot be moved")
@@ -100,4 +114,17 @@ func TestALogThatIsMovedWhileOpenGetsASuccessor(t *testing.T) {
 	check.Equal(t, "position after Close", lastOf(t, openFile(t, path, sqlite.Options{Existing: true}), 2, 1), 1)
 	moved := openFile(t, path+".last", sqlite.Options{Existing: true})
 	check.Equal(t, "records in the moved file", check.Must(moved.Stats(t.Context())).Records, 1)
+}
+
+func TestALogWhoseDirectoryIsRemovedClosesSilently(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open file cannot be removed")
+	}
+	t.Parallel()
+	dir := t.TempDir()
+	var warnings strings.Builder
+	s := openFile(t, filepath.Join(dir, "mesh.db"), sqlite.Options{Logger: slog.New(slog.NewTextHandler(&warnings, nil))})
+	check.NoError(t, os.RemoveAll(dir))
+	check.NoError(t, s.Close())
+	check.Equal(t, "warnings", warnings.String(), "")
 }

@@ -17,7 +17,7 @@ const (
 	// shortestPause is the shortest gap that is recorded.
 	shortestPause = 3 * time.Second
 	// stopTimeout limits the wait for the record of a stop, which only makes the next pause more exact.
-	stopTimeout = 2 * time.Second
+	stopTimeout = 500 * time.Millisecond
 )
 
 // markStart records the gap between the end of the log and now. It does nothing if the log is

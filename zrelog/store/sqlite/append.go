@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
@@ -60,7 +61,7 @@ func newWriter(ctx context.Context, path string, o Options) (w *writer, err erro
 			return nil, err
 		}
 	}
-	w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout))
+	w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout(lockTimeout)))
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +149,7 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 }
 
 // write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
-// outcome of a canceled commit would be unknown.
+// outcome of a canceled commit would be unknown. The deadline of ctx limits only the wait for a lock.
 func (s *Store) write(ctx context.Context, work func(context.Context, *writer) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -160,16 +161,25 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 	case s.w == nil:
 		return fmt.Errorf("%s: %w: it was opened read-only", s.path, store.ErrReadOnly)
 	}
+	deadline, hasDeadline := ctx.Deadline()
 	ctx = context.WithoutCancel(ctx)
 	if s.w.moved() {
 		if err := s.reopenMoved(ctx); err != nil {
 			return fmt.Errorf("%s: the file was moved, and a new one cannot be opened: %w", s.path, s.wrapError(err))
 		}
 	}
+	if left := time.Until(deadline); hasDeadline && left < lockTimeout {
+		s.w.setLockTimeout(ctx, left)
+		defer s.w.setLockTimeout(ctx, lockTimeout)
+	}
 	if err := s.transact(ctx, work); err != nil {
 		return fmt.Errorf("%s: %w", s.path, err)
 	}
 	return nil
+}
+
+func (w *writer) setLockTimeout(ctx context.Context, d time.Duration) {
+	_, _ = w.conn.ExecContext(ctx, "PRAGMA "+busyTimeout(d)) // It does not access the file.
 }
 
 func (w *writer) append(ctx context.Context, records []zrelog.Record) error {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -20,8 +21,8 @@ import (
 const (
 	// readers limits the number of concurrent queries.
 	readers = 4
-	// busyTimeout is the pragma for how long a statement waits for other programs, in milliseconds.
-	busyTimeout = "busy_timeout(5000)"
+	// lockTimeout is how long a statement waits for other programs.
+	lockTimeout = 5 * time.Second
 	// writerCache and readerCache are the cache sizes of a connection, in KiB.
 	writerCache = 64 << 10
 	readerCache = 16 << 10
@@ -120,9 +121,12 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	return s, s.wrapError(err)
 }
 
+// busyTimeout returns the pragma for how long a statement waits for other programs.
+func busyTimeout(d time.Duration) string { return fmt.Sprintf("busy_timeout(%d)", d.Milliseconds()) }
+
 // readSource returns the data source name for reading.
 func readSource(path string) string {
-	return sqlitefile.Source(path, "ro", busyTimeout, fmt.Sprintf("cache_size(-%d)", readerCache), "query_only(1)")
+	return sqlitefile.Source(path, "ro", busyTimeout(lockTimeout), fmt.Sprintf("cache_size(-%d)", readerCache), "query_only(1)")
 }
 
 // openReaders opens the connections for reading.

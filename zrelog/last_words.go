@@ -69,7 +69,9 @@ func (s *collectorConn) push(seq uint64) bool {
 	s.pushers.Add(1)
 	defer s.pushers.Add(-1)
 	for hasMore := s.hasAllSubscriptions(); hasMore && !s.hasQueued(seq); {
-		hasMore = s.o.send(s.conn, s, maxQueued)
+		if hasMore = s.o.send(s.conn, s, maxQueued); hasMore {
+			s.o.wakeUp() // The sender may be waiting for Wrote, which no longer wakes it once send has found room.
+		}
 	}
 	isQueued := s.hasQueued(seq)
 	unwritten, _ := s.conn.Queued()

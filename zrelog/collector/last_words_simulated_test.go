@@ -136,3 +136,16 @@ func TestASlowCollectorCostsAtMost50MillisecondsASecond(t *testing.T) {
 		lan.SetLink(p.host, p.collectors[0], zyretest.Link{})
 	})
 }
+
+func TestErrorsDoNotWaitForASlowLinkThatKeepsUp(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		p := startTalker(lan, 3)
+		for _, c := range p.collectors[1:] {
+			lan.SetLink(p.host, c, zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond})
+		}
+		for range 20 {
+			check.Equal(t, "wait", took(p.log.Error), 0)
+			time.Sleep(200 * time.Millisecond)
+		}
+	})
+}

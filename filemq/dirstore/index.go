@@ -28,7 +28,7 @@ type record struct {
 	entry    filemq.Entry
 	at       fileState
 	exact    bool          // the digests are valid while at stays the same: see stamp.isFinal
-	tracking disk.Tracking // whether exact also holds for writes through a memory mapping
+	tracking disk.Tracking // whether exact also holds for writes through a memory mapping; see setTracking
 	growing  bool          // entry describes the first Size bytes of a file that is still being written
 	// isClaimed means that the name has the spelling of a sender: see form.
 	isClaimed bool
@@ -55,7 +55,7 @@ type index struct {
 	deletions int // maximum number of remembered deletions
 
 	mu      sync.Mutex
-	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only their fields from lastScan on change
+	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only tracking and their fields from lastScan on change
 	forms   map[string]form    // by the name in normalization form C
 	log     []logged           // one element for each change; later ones may supersede it
 	rev     filemq.Revision    // revision of the last change

@@ -34,8 +34,11 @@ func appendRecord(b []byte, r *record) []byte {
 	if e.Deleted {
 		flags |= isDeleted
 	}
-	if r.exact && r.tracking == disk.Tracked {
+	switch {
+	case r.exact && r.tracking == disk.Tracked:
 		flags |= isSure | isTracked
+	case r.exact && r.tracking == disk.Presumed:
+		flags |= isSure
 	}
 	if !e.ModTime.IsZero() {
 		flags |= hasTime
@@ -71,7 +74,10 @@ var anyName = nameRules{windows: runtime.GOOS == "windows", all: true}
 func parseRecord(b []byte) (r *record, ok bool) {
 	in := input{b: b}
 	flags := in.byte()
-	r = &record{exact: flags&isSure != 0 && flags&isTracked != 0, isClaimed: flags&isClaimed != 0}
+	r = &record{exact: flags&isSure != 0, isClaimed: flags&isClaimed != 0}
+	if r.exact && flags&isTracked == 0 {
+		r.tracking = disk.Presumed
+	}
 	e := &r.entry
 	e.Deleted = flags&isDeleted != 0
 	e.Path = in.string()

@@ -27,7 +27,7 @@ func (s *Store) indexed(name string) (f hooks.Indexed[filemq.Entry], ok bool) {
 // unchanged implements hooks.Store.Unchanged. The lookup need not be confined: see hasStamp.
 func (s *Store) unchanged(name string) (filemq.SHA256, fs.FileInfo) {
 	r := s.index.get(name)
-	if r == nil || !r.exact || r.tracking == disk.Postponed || !r.at.stamp.hasChangeTime() {
+	if r == nil || !r.exact || s.index.trackingOf(r) == disk.Postponed || !r.at.stamp.hasChangeTime() {
 		return filemq.SHA256{}, nil
 	}
 	info, err := os.Lstat(s.pathOf(name))

@@ -223,7 +223,11 @@ func (s *Store) loadState() (err error) {
 // loadJournal fills the index.
 func (s *Store) loadJournal(in directory, name string) (err error) {
 	cfg := hooks.Of(&s.cfg)
+	isTrackable, now := sync.OnceValue(s.files.isTrackable), time.Now()
 	s.index.journal, err = openJournal(in, name, s.log, func(r *record) {
+		if r.tracking == disk.Presumed && (r.at.stamp.isRecent(now) || !isTrackable()) {
+			r.exact = false // It could also miss the next write.
+		}
 		noteFirstDigest(cfg.FirstDigests, r)
 		if cfg.NeedsChangeTime && !r.at.stamp.hasChangeTime() {
 			r.at.stamp.ctime = -1 // It matches no file.

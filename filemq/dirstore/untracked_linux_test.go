@@ -2,7 +2,9 @@ package dirstore
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -140,31 +142,107 @@ func TestARunningStoreReadsUntrackableFilesAgain(t *testing.T) {
 	check.Equal(t, "a received file", s.index.get("copy").tracking, disk.Untrackable)
 }
 
-func TestAPostponedFileIsReadAgainOnceItIsOld(t *testing.T) {
+func TestAPostponedOrPresumedFileIsReadAgainOnceItIsOld(t *testing.T) {
 	long.Only(t)
-	s := open(t, scanOnceConfig(ordinaryDisk(t)))
-	check.Must(s.Snapshot(t.Context()))
-	write(t, s.cfg.Dir, "file", "final")
-	at := check.Must(s.stat("file"))
-	for _, text := range []string{"final", "draft"} {
-		l := newScanner(s, check.Must(mounts.Open(s.cfg.Dir)))
-		l.rechecks = rechecks{}
-		r := &record{entry: filemq.Entry{Path: "file", SHA256: sha256.Sum256([]byte(text))}, at: at, exact: true, tracking: disk.Postponed}
-		s.index.put(r)
-		l.recheckUntracked(t.Context(), time.Now())
-		check.Equal(t, "a recent file is left alone", s.index.get("file") == r, true)
-		l.recheckUntracked(t.Context(), time.Now().Add(24*time.Hour))
-		_, isPending := l.pending["file"]
-		_, info := s.unchanged("file")
-		check.Equal(t, text+" is trusted, or to be published", []bool{info != nil, isPending}, []bool{text == "final", text == "draft"})
+	cfg := scanOnceConfig(ordinaryDisk(t))
+	cfg.Quiet = -1
+	write(t, cfg.Dir, "file", "final")
+	s := open(t, cfg)
+	at := awaitDigest(t, s, "final").at
+	for _, tracking := range []disk.Tracking{disk.Postponed, disk.Presumed} {
+		for _, text := range []string{"final", fmt.Sprint("old ", tracking)} {
+			l := newScanner(s, check.Must(mounts.Open(s.cfg.Dir)))
+			r := &record{entry: filemq.Entry{Path: "file", SHA256: sha256.Sum256([]byte(text))}, at: at, exact: true, tracking: tracking}
+			s.index.put(r)
+			l.recheckUntracked(t.Context(), at.stamp.lastChange())
+			_, info := s.unchanged("file")
+			check.Equal(t, "a recent file is left alone, and trusted",
+				[]bool{s.index.get("file") == r, info != nil}, []bool{true, tracking == disk.Presumed})
+			l.recheckUntracked(t.Context(), time.Now().Add(24*time.Hour))
+			next := awaitDigest(t, s, "final")
+			check.Equal(t, text+": the record is kept, and tracked",
+				[]bool{next == r, s.index.trackingOf(next) == disk.Tracked}, []bool{text == "final", true})
+		}
 	}
 }
 
-func TestAJournalThatHasNotTrackedMappingsIsNotTrusted(t *testing.T) {
-	body := appendRecord(nil, &record{entry: filemq.Entry{Path: "file"}, exact: true})
-	r, _ := parseRecord(body)
-	check.Equal(t, "today's record is exact", r.exact, true)
-	body[0] &^= isTracked
-	r, ok := parseRecord(body)
-	check.Equal(t, "a record of 0.9.0 is valid, and exact", []bool{ok, r.exact}, []bool{true, false})
+// slowCache blocks whoever has just read a file.
+type slowCache struct {
+	countingCache
+	gate chan struct{}
+}
+
+func (c *slowCache) Remember(string, fs.FileInfo, hooks.Digests) {
+	c.gate <- struct{}{}
+	<-c.gate
+}
+
+func TestTheScannerDoesNotWaitForARecheck(t *testing.T) {
+	long.Only(t)
+	cfg, cache := scanOnceConfig(ordinaryDisk(t)), &slowCache{gate: make(chan struct{})}
+	hooks.Of(&cfg).Digests = cache
+	s := open(t, cfg)
+	check.Must(s.Snapshot(t.Context()))
+	write(t, cfg.Dir, "file", "final")
+	entry := filemq.Entry{Path: "file", SHA256: sha256.Sum256([]byte("final"))}
+	r := &record{entry: entry, at: check.Must(s.stat("file")), exact: true, tracking: disk.Presumed}
+	s.index.put(r)
+	l := newScanner(s, check.Must(mounts.Open(cfg.Dir)))
+	l.startRecheck(t.Context(), time.Now().Add(24*time.Hour))
+	<-cache.gate
+	cache.gate <- struct{}{}
+	l.rechecks.work.Wait()
+	check.NoError(t, s.Close())
+	stored := loaded(t, cfg.Dir)
+	check.Equal(t, "the stored record is exact, and tracked", []bool{stored.exact, stored.tracking == disk.Tracked}, []bool{true, true})
+}
+
+// journalOf writes a journal with one record, as release 0.9.0 would have.
+func journalOf(t *testing.T, dir string, changed time.Time) {
+	s := open(t, scanOnceConfig(dir))
+	check.Must(s.Snapshot(t.Context()))
+	at := fileState{stamp: stamp{mtime: changed.UnixNano(), ctime: changed.UnixNano()}}
+	s.index.put(&record{entry: filemq.Entry{Path: "file"}, at: at, exact: true, tracking: disk.Presumed})
+	check.NoError(t, s.Close())
+}
+
+// loaded returns the record of "file" in a journal. A scan would replace it.
+func loaded(t *testing.T, dir string) *record {
+	root := check.Must(os.OpenRoot(dir))
+	defer root.Close()
+	s := &Store{files: directory{root: root}, rules: anyName, index: newIndex(1), log: slog.New(slog.DiscardHandler)}
+	check.NoError(t, s.loadJournal(s.files, journalName))
+	check.NoError(t, s.index.close())
+	return s.index.get("file")
+}
+
+func TestAJournalThatHasNotTrackedMappingsIsTrustedIfItWouldNoticeTheNextWrite(t *testing.T) {
+	long.Only(t)
+	if ranInNamespace(t) {
+		return
+	}
+	old := time.Now().Add(-time.Hour)
+	for name, row := range map[string]struct {
+		dir     string
+		changed time.Time
+		isExact bool
+	}{
+		"old":    {ordinaryDisk(t), old, true},
+		"recent": {ordinaryDisk(t), time.Now().Add(writebackTime / 2), false},
+		"tmpfs":  {tmpfs(t), old, false},
+	} {
+		journalOf(t, row.dir, row.changed)
+		check.Equal(t, name, loaded(t, row.dir).exact, row.isExact)
+	}
+}
+
+func TestOnlyALastingDigestIsStoredAsExact(t *testing.T) {
+	for tracking, want := range map[disk.Tracking]byte{
+		disk.Tracked: isSure | isTracked, disk.Presumed: isSure, disk.Postponed: 0, disk.Untrackable: 0,
+	} {
+		body := appendRecord(nil, &record{entry: filemq.Entry{Path: "file"}, exact: true, tracking: tracking})
+		check.Equal(t, "the flags", body[0], want)
+		r, _ := parseRecord(body)
+		check.Equal(t, "it is exact, and presumed", []bool{r.exact, r.tracking == disk.Presumed}, []bool{want != 0, want == isSure})
+	}
 }

@@ -4,9 +4,10 @@ package disk
 // clean page becomes dirty, so further writes to that page go unnoticed until it has been written back.
 type Tracking uint8
 
-// The results of TrackMappings.
+// The kinds of tracking. TrackMappings returns all but the last.
 const (
 	Tracked     Tracking = iota // any later write changes the times
 	Postponed                   // that would have needed a flush of new data
 	Untrackable                 // the file system misses such writes, as tmpfs does
+	Presumed                    // as Tracked, but the digest is from release 0.9.0, and may have missed an earlier write
 )

@@ -27,9 +27,6 @@ type auditor struct {
 	failed sync.Map  // the names whose last change has failed; the client retries them by itself, if that can help
 
 	history mirror.Audit
-	// revision is that of the source at the last audit that left nothing open. A mode is repaired only if the source
-	// has changed since, because otherwise the user has changed the copy.
-	revision uint64
 }
 
 // noteEvent records the result of a transfer.
@@ -72,7 +69,7 @@ func (a *auditor) audit(ctx context.Context) (isSettled bool) {
 	if a.isCopying() {
 		return false
 	}
-	originals, revision, err := hooks.Of(a.src).Survey(ctx)
+	originals, _, err := hooks.Of(a.src).Survey(ctx)
 	if err != nil || a.isCopying() {
 		return false
 	}
@@ -94,7 +91,6 @@ func (a *auditor) audit(ctx context.Context) (isSettled bool) {
 			return false
 		}
 	}
-	a.revision = revision
 	return true
 }
 
@@ -113,12 +109,13 @@ func (a *auditor) defectOf(o *hooks.Surveyed[filemq.Entry]) (_ mirror.Defect, di
 		return mirror.Surplus, c.pruner == nil && c.isOrphan(name)
 	case have.Entry.SHA256 != o.Entry.SHA256:
 		return mirror.Outdated, true
-	case o.Revision <= a.revision:
-		return 0, false
 	}
 	modes := disk.ParseModes(o.Modes)
+	if followed, _ := c.followed.Load(name); len(modes) == 0 || followed == modes[0] {
+		return 0, false
+	}
 	info, err := c.receipts.Lstat(name)
-	if err != nil || len(modes) == 0 || !disk.HasModes || !info.Mode().IsRegular() {
+	if err != nil || !disk.HasModes || !info.Mode().IsRegular() {
 		return 0, false
 	}
 	has := disk.AccessOf(info)

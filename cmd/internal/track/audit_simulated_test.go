@@ -54,6 +54,13 @@ func (s *auditScene) copies(names string) (all string) {
 	return all
 }
 
+func (s *auditScene) modes(names string) (all string) {
+	for _, name := range strings.Fields(names) {
+		all += hosttest.Mode(filepath.Join(s.Dest, name))
+	}
+	return all
+}
+
 func TestTrackRepairsWhatItHasMissed(t *testing.T) {
 	playAudit(t, func(t *testing.T, s *auditScene) {
 		s.toLose.Store(3)
@@ -68,19 +75,29 @@ func TestTrackRepairsWhatItHasMissed(t *testing.T) {
 	})
 }
 
-func TestTrackRepairsOnlyAModeThatTheSourceHasChanged(t *testing.T) {
+func TestTrackRepairsOnlyAModeThatItHasMissed(t *testing.T) {
 	if !disk.HasModes {
 		t.Skip("this system has no modes")
 	}
 	playAudit(t, func(t *testing.T, s *auditScene) {
+		s.toLose.Store(2) // A change of the mode alone cannot be lost, so it comes with an edit that is undone.
+		s.write(t, "a", "edited")
+		time.Sleep(4 * time.Second)
+		s.write(t, "a", "a")
 		hosttest.Chmod(t, filepath.Join(s.Source, "a"), 0o600)
-		for hosttest.Mode(filepath.Join(s.Dest, "a")) != "-rw-------" {
+		time.Sleep(time.Minute)
+		check.Equal(t, "the warning in "+s.output.String(), strings.Contains(s.output.String(), "has repaired a,"), true)
+
+		hosttest.Chmod(t, filepath.Join(s.Source, "b"), 0o604)
+		s.write(t, "c", "edited")
+		for s.modes("b") != "-rw----r--" || s.copies("c") != "edited," {
 			time.Sleep(100 * time.Millisecond)
 		}
-		hosttest.Chmod(t, filepath.Join(s.Dest, "a"), 0o644) // as if the change had never arrived
-		hosttest.Chmod(t, filepath.Join(s.Dest, "b"), 0o640)
+		for _, name := range strings.Fields("b c d") { // before the next audit
+			hosttest.Chmod(t, filepath.Join(s.Dest, name), 0o640)
+		}
 		time.Sleep(5 * time.Minute)
-		check.Equal(t, "the modes", hosttest.Mode(filepath.Join(s.Dest, "a"))+hosttest.Mode(filepath.Join(s.Dest, "b")), "-rw--------rw-r-----")
+		check.Equal(t, "the modes", s.modes("a b c d"), "-rw-------"+strings.Repeat("-rw-r-----", 3))
 	})
 }
 

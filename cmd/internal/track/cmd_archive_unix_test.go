@@ -75,6 +75,7 @@ func TestAnAdoptionChangesNoOtherNameOfAFile(t *testing.T) {
 	}
 	mode, written := hosttest.Mode(snapshot+"/mode"), check.Must(os.Stat(snapshot+"/time")).ModTime()
 	clitest.TrackOnce(t, 0, src, dst, "--archive", "--adopt")
+	clitest.TrackOnce(t, 0, src, dst, "--archive")
 	check.Equal(t, "the mode of the copy", hosttest.Mode(dst+"/mode"), "-rwx------")
 	check.Equal(t, "the mode of its other name", hosttest.Mode(snapshot+"/mode"), mode)
 	check.Equal(t, "the time of the other name", check.Must(os.Stat(snapshot+"/time")).ModTime(), written)

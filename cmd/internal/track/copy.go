@@ -40,6 +40,7 @@ type trackedCopy struct {
 	openings openings
 	warned   sync.Map // the names that warnOnce has logged
 	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
+	followed sync.Map // for each name, the disk.Access of the source that its copy last got in this run
 
 	src atomic.Pointer[dirstore.Store] // the store of source, whose first scan may begin before this is set
 
@@ -195,6 +196,12 @@ func (c *trackedCopy) lastCopied(name string) filemq.SHA256 {
 	return digest
 }
 
+// forget drops what this run knows about a copy that is being deleted.
+func (c *trackedCopy) forget(name string) {
+	c.copied.Delete(name)
+	c.followed.Delete(name)
+}
+
 // isOrphan reports whether a file was copied earlier but is no longer in the source.
 func (c *trackedCopy) isOrphan(name string) bool {
 	if r := c.receipts.Get(name); r.Digest().IsZero() {
@@ -210,7 +217,7 @@ func (c *trackedCopy) isOrphan(name string) bool {
 func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) error {
 	c.deleting.Add(1)
 	defer c.deleting.Add(-1)
-	c.copied.Delete(name)
+	c.forget(name)
 	if err := c.rule().Delete(ctx, c.Store, name, at, filemq.ErrDeclined); err != nil {
 		return err
 	}
@@ -253,7 +260,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) (isE
 		if info, err := c.sourceInfo(file); err == nil && c.isFile(info.Mode()) {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
 		}
-		c.copied.Delete(file)
+		c.forget(file)
 		err := c.rule().Remove(ctx, c.Store, file)
 		if err == nil && c.pruner != nil {
 			c.pruner.deleted.Add(1)
@@ -308,6 +315,7 @@ func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Ent
 	}
 	if err == nil {
 		c.copied.Store(is.Path, got.SHA256)
+		c.noteFollowed(&is)
 	}
 	if c.pruner != nil && c.pruner.isUnpublished(is.Path) { // It has vanished during the transfer.
 		c.pruner.isDue.Store(true)

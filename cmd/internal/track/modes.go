@@ -138,6 +138,7 @@ func (c *trackedCopy) PreservesModes() bool { return true }
 // SetModes changes the mode of a copy, unless the user has modified it. An identical file of the user
 // can only lose permissions.
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
+	c.noteFollowed(&e)
 	if !disk.AreDirModes(e.Modes) && c.receipts.Get(e.Path).IsTombstone() {
 		e.ModTime = time.Time{}
 		modes := disk.ParseModes(e.Modes)
@@ -148,6 +149,13 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 		}
 	}
 	return c.receipts.SetModes(c.context(ctx), e, hooks.Of(c.Store).SetModes)
+}
+
+// noteFollowed records that the mode of a file has arrived. Any other mode of its copy is then the user's.
+func (c *trackedCopy) noteFollowed(e *filemq.Entry) {
+	if modes := disk.ParseModes(e.Modes); len(modes) > 0 && !disk.AreDirModes(e.Modes) {
+		c.followed.Store(e.Path, modes[0])
+	}
 }
 
 // context returns the context for an operation that may create directories or change their modes.

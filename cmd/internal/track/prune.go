@@ -92,7 +92,7 @@ func (p *pruner) check(name string) error {
 func (p *pruner) deleting(_ context.Context, name string, remove func() error) error {
 	err := remove()
 	if err == nil {
-		p.dst.copied.Delete(name)
+		p.dst.forget(name)
 		p.events.Notify(content.Event{Kind: content.Retracted, File: filemq.Entry{Path: name, Deleted: true}})
 	}
 	return err

@@ -54,6 +54,7 @@ func (c *trackedCopy) isSettled(src *dirstore.Store, name string) bool {
 func (c *trackedCopy) hasReceipt(name string, digest filemq.SHA256) bool {
 	r := c.receipts.Get(name)
 	r.Mirror = ""
+	r.WasLinked = false
 	return r == transfer.ReceiptOf(name, digest)
 }
 

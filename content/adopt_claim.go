@@ -137,12 +137,12 @@ func (s *adoptions) putClaim(key claimKey, c *claim) {
 func (s *adoptions) noteArrival(name string) {
 	top, _ := topOf(name) // Without one, nothing is waiting.
 	if _, isWaiting := s.get(top); isWaiting {
-		s.late.Store(name, true)
+		s.late.Store(norm.NFC.String(name), true)
 	}
 }
 
 func (s *adoptions) isLate(name string) bool {
-	_, isLate := s.late.Load(name)
+	_, isLate := s.late.Load(norm.NFC.String(name))
 	return isLate
 }
 

@@ -334,13 +334,27 @@ func TestAMirrorKeepsItsOwnTreeHoweverManyFilesTheUserHasAdded(t *testing.T) {
 	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
 }
 
+func (l *adoptionLab) isSource(tree hooks.MirroredTree, claimant curve.Key, dir string) bool {
+	return check.Must(tree.IsSource(disk.Identity(dir, claimant.String()), false))
+}
+
+func TestNobodyCanAdoptASourceOrReplayItsIdentity(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	check.Equal(t, "a replayed identity", l.isSource(l.begin(l.bob, mirror.Adopts), curve.Key{1}, l.path("tree")), false)
+	check.Equal(t, "it is the source", l.isSource(l.begin(l.ann, mirror.Adopts), curve.Key{}, l.path("tree")), true)
+	l.begin(l.bob, mirror.Compares)
+	l.restart("tree")
+	l.begin(l.bob, mirror.Compares)
+}
+
 func TestASenderChangesNothingInItsOwnSource(t *testing.T) {
 	l := newAdoptionLab(t)
 	l.restart("tree")
 	tree := l.handOver(l.ann) // as release 0.9.0 may have done
 	l.match(tree, "a=a", true, "+")
 	before := hosttest.Mode(l.path("tree/a"))
-	check.Equal(t, "it is the source", tree.IsSource(disk.Identity(l.path("tree"))), true)
+	check.Equal(t, "it is the source", l.isSource(tree, curve.Key{}, l.path("tree")), true)
 	l.must(l.viewOf(l.ann).SetModes(t.Context(), entryOf("tree/a", "a", "700")))
 	for _, name := range []string{"tree/a", "tree/.deleted"} {
 		l.must(l.deliver(l.ann, name, "outdated", ""))
@@ -348,7 +362,7 @@ func TestASenderChangesNothingInItsOwnSource(t *testing.T) {
 	check.Equal(t, "the tree", hosttest.Tree(t, l.path("tree")), "a=a b=b d/c=d/c")
 	check.Equal(t, "the mode", hosttest.Mode(l.path("tree/a")), before)
 
-	check.Equal(t, "another directory is the source", tree.IsSource(disk.Identity(t.TempDir())), false)
+	check.Equal(t, "another directory is the source", l.isSource(tree, curve.Key{}, t.TempDir()), false)
 	l.must(l.deliver(l.ann, "tree/a", "new", ""))
 	check.Equal(t, "the copy", hosttest.Tree(t, l.path("tree")), "a=new b=b d/c=d/c")
 }

@@ -51,6 +51,7 @@ func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) 
 	findings := make([]mirror.Finding, len(originals))
 	isNamed := map[string]bool{} // Otherwise, one request could have the largest file read thousands of times.
 	var hasWrongRecord atomic.Bool
+	_, isWaiting := t.dueHandOver(t.top)
 	var readers errgroup.Group
 	readers.SetLimit(min(runtime.GOMAXPROCS(0), mirror.MaxReaders))
 	for i, o := range originals {
@@ -66,6 +67,9 @@ func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) 
 			if o.IsSurplus && o.SHA256 == "" && findings[i] == mirror.Same && !t.hasOnlyCopies(t.asOwner(ctx), name) {
 				findings[i] = mirror.OtherContent
 			}
+			if modes := disk.ParseModes(o.Modes); isWaiting && findings[i] == mirror.Same && len(modes) > 0 {
+				findings[i] = t.foreseeAdoption(name, modes[0])
+			}
 			return ctx.Err()
 		})
 	}
@@ -79,13 +83,24 @@ func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) 
 // examine compares an entry with the digest want, which is "" for a directory. It has the store read a file again
 // whose record is wrong, and then sets hasWrongRecord.
 func (t mirroredTree) examine(ctx context.Context, name, want string, hasWrongRecord *atomic.Bool) mirror.Finding {
+	store := hooks.Of(t.Store)
+	known, isKnown := store.Indexed(name)
+	correctRecord := func() {
+		store.Reread(name)
+		hasWrongRecord.Store(true)
+	}
 	info, err := t.senders.Lstat(name)
+	if err != nil && isKnown {
+		correctRecord()
+	}
 	switch {
 	case err == nil:
 	case !t.senders.Missing(name):
 		return mirror.Unreadable
 	case t.senders.Get(name).IsTombstone():
 		return mirror.Missing
+	case t.ask != nil && !t.owns(name):
+		return mirror.Undisclosed
 	default:
 		return mirror.WasRemoved
 	}
@@ -102,15 +117,31 @@ func (t mirroredTree) examine(ctx context.Context, name, want string, hasWrongRe
 	if err != nil {
 		return mirror.Unreadable
 	}
-	store := hooks.Of(t.Store)
-	if known, isKnown := store.Indexed(name); isKnown && known.Entry.SHA256 != present {
-		store.Reread(name)
-		hasWrongRecord.Store(true)
+	if isKnown && known.Entry.SHA256 != present {
+		correctRecord()
 	}
 	if present.String() != want {
 		return mirror.OtherContent
 	}
 	return mirror.Same
+}
+
+// foreseeAdoption returns the finding for an identical entry that a run would adopt. A directory may gain nothing by that.
+func (t mirroredTree) foreseeAdoption(name string, source disk.Access) mirror.Finding {
+	info, err := t.senders.Lstat(name)
+	if err != nil || !disk.HasModes || info.Mode().Type() == fs.ModeSymlink {
+		return mirror.Adoptable
+	}
+	has, limit := disk.AccessOf(info), hooks.Of(t.Store).Limit(t.top)
+	limit.IsAdopted = true
+	wanted := limit.Of(source, has).ModeFor(has.Group) | has.Mode&0o600
+	if info.IsDir() {
+		wanted = has.Mode & (wanted | 0o700)
+	}
+	if wanted.Perm() != has.Mode.Perm() {
+		return mirror.OtherMode
+	}
+	return mirror.Adoptable
 }
 
 // hasOnlyCopies reports whether a directory and its entries are the sender's. A run would reveal that by deleting them.

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"errors"
 	"path"
 	"path/filepath"
 	"sync"
@@ -32,26 +33,44 @@ func (r *rights) makeTrees() *senderTrees {
 	return value.(*senderTrees)
 }
 
-// isInSource reports whether a name is in a directory that the sender publishes from.
+// isInSource reports whether a name is in a directory that the sender publishes from, and the rules allow it.
 func (r *rights) isInSource(name string) bool {
 	trees := r.trees()
-	for ; trees != nil && name != "." && name != "/"; name = path.Dir(name) {
-		if _, isSource := trees.sources.Load(name); isSource {
-			return true
+	for dir := name; trees != nil && dir != "." && dir != "/"; dir = path.Dir(dir) {
+		if _, isSource := trees.sources.Load(dir); isSource {
+			err := r.refusal(name)
+			return err == nil || errors.Is(err, errForeignTree)
 		}
 	}
 	return false
 }
 
-func (t mirroredTree) IsSource(identity string) bool {
+func (t mirroredTree) IsSource(identity string, isTrial bool) (bool, error) {
 	trees := t.rights.makeTrees()
 	trees.hasIdentity.Store(true)
 	// The directory may be a link to the source.
-	isSource := identity != "" && t.mayPublish() && identity == disk.Identity(filepath.Join(t.rights.c.opt.Inbox, t.top))
-	if isSource {
-		trees.sources.Store(t.top, true)
-	} else {
+	own := disk.Identity(filepath.Join(t.rights.c.opt.Inbox, t.top), t.rights.key.String())
+	isSource := identity != "" && t.mayPublish() && identity == own
+	if !isSource {
 		trees.sources.Delete(t.top)
 	}
-	return isSource
+	if !isSource || isTrial {
+		return isSource, nil
+	}
+	if err := t.withdrawFromAdoption(); err != nil || t.ask != nil { // Nothing counts as delivered without the user's consent.
+		return false, err
+	}
+	trees.sources.Store(t.top, true)
+	return true, nil
+}
+
+// withdrawFromAdoption keeps the holders of its copies from adopting a source.
+func (t mirroredTree) withdrawFromAdoption() error {
+	s := &t.rights.c.adoptions
+	s.handingOver.Lock()
+	defer s.handingOver.Unlock()
+	if _, isWaiting := s.get(t.top); !isWaiting {
+		return nil
+	}
+	return s.save(adoption{Name: t.top, Sender: t.adopter(), IsRequested: true, IsFinished: true})
 }

@@ -9,8 +9,8 @@ import (
 
 // Identity returns a digest that two processes get only for the very same directory, or "" if there is none. Cloned
 // machines have the same names, paths and inodes, so on Linux it depends on the running kernel instead. That also
-// covers containers and bind mounts.
-func Identity(dir string) string {
+// covers containers and bind mounts. claimant is the key of whoever presents it, so that nobody else can.
+func Identity(dir, claimant string) string {
 	info, err := os.Stat(dir)
 	if err != nil {
 		return ""
@@ -21,6 +21,6 @@ func Identity(dir string) string {
 		path, _ := RealPath(dir)
 		place = []byte(host + "\x00" + path)
 	}
-	sum := sha256.Sum256(fmt.Append(place, " ", deviceOf(info), " ", VersionOf(info).Inode))
+	sum := sha256.Sum256(fmt.Append(place, " ", deviceOf(info), " ", VersionOf(info).Inode, " ", claimant))
 	return hex.EncodeToString(sum[:sha256.Size/2])
 }

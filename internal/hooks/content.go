@@ -218,8 +218,9 @@ type MirroredTree interface {
 	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
 	SetDisks(mirror.Disks)
 	// IsSource reports whether the directory has the disk.Identity of the sender's source. If so, every file counts
-	// as delivered, and the sender changes nothing there, until a later call finds otherwise.
-	IsSource(identity string) bool
+	// as delivered, and the sender changes nothing there, until a later call finds otherwise. Nobody can adopt
+	// it then. A trial has none of these effects.
+	IsSource(identity string, isTrial bool) (bool, error)
 	// Begin must precede Copies. It fails if the sender may adopt the directory, but cannot call Match.
 	Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error)
 	// Match compares entries of the source with the tree, and adopts them if the sender is doing that. Directories

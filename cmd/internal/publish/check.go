@@ -8,12 +8,14 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -35,7 +37,7 @@ type jsonDifference struct {
 // jsonChecked is the result of one receiver. It follows its differences.
 type jsonChecked struct {
 	Type        string `json:"type"`
-	Peer        string `json:"peer"`
+	Peer        string `json:"peer,omitempty"`
 	Name        string `json:"name"`
 	OK          bool   `json:"ok"`
 	Differences int    `json:"differences"`
@@ -60,23 +62,45 @@ func (p *Job) RunCheck(ctx context.Context, m *service.Mesh, out *console.Printe
 	if err != nil {
 		return err
 	}
-	results := make(chan *copyCheck)
-	for _, peer := range peers {
-		go func() { results <- p.checkCopy(ctx, m, &peer, source) }()
-	}
-	var all []*copyCheck
-	for range peers {
-		c := <-results
-		if ctx.Err() == nil {
-			p.printCheck(out, c)
-		}
-		all = append(all, c)
-	}
+	all := p.checkCopies(ctx, m, peers, source, out)
 	if ctx.Err() != nil {
 		return errors.New("stopped before all copies were checked")
 	}
 	p.excuseHeldLinks(all)
-	return errors.Join(out.Flush(), p.judgeChecks(all))
+	return errors.Join(p.judgeChecks(all, out), out.Flush())
+}
+
+// minGraceTime is how long the other receivers may take after the selected ones. They also get as long again as those took.
+const minGraceTime = 10 * time.Second
+
+var errTooSlow = errors.New("it has taken much longer than the selected receivers")
+
+// checkCopies checks the receivers concurrently, and prints each result as soon as it is known.
+func (p *Job) checkCopies(ctx context.Context, m *service.Mesh, peers []zyre.Peer, source *sourceReading, out *console.Printer) (all []*copyCheck) {
+	checking, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	results, began := make(chan *copyCheck), time.Now()
+	for _, peer := range peers {
+		go func() { results <- p.checkCopy(checking, m, &peer, source) }()
+	}
+	var ended []zyre.Peer
+	var grace <-chan time.Time
+	for len(all) < len(peers) {
+		select {
+		case <-grace:
+			cancel(errTooSlow)
+		case c := <-results:
+			if ctx.Err() == nil {
+				p.printCheck(out, c)
+			}
+			all = append(all, c)
+			ended = append(ended, *c.peer)
+			if grace == nil && p.expectsDevices() && len(p.tracker.DevicesWithout(ended)) == 0 {
+				grace = time.After(max(minGraceTime, time.Since(began)))
+			}
+		}
+	}
+	return all
 }
 
 // awaitReceivers returns the peers that an ordinary run would send files to.
@@ -89,6 +113,8 @@ func (p *Job) awaitReceivers(ctx context.Context) ([]zyre.Peer, error) {
 	}
 	if p.To != "" {
 		d := &direct{Job: p, node: p.node, log: cmp.Or(p.Logger, slog.New(slog.DiscardHandler))}
+		notice := time.AfterFunc(p.Wait, func() { fmt.Fprintln(p.Stderr, "zyre: waiting for", console.Escape(p.To)) })
+		defer notice.Stop()
 		peer, err := d.awaitReceiver(ctx)
 		return []zyre.Peer{peer}, err
 	}
@@ -112,12 +138,14 @@ func (p *Job) printCheck(out *console.Printer, c *copyCheck) {
 	for _, text := range c.warnings {
 		lookup.Warn(p.Stderr, label+": "+text)
 	}
+	if c.blocked > 0 {
+		lookup.Warn(p.Stderr, label+": a run does not replace "+console.Count(c.blocked, "file")+
+			" that somebody has created or modified there: remove each, or use zyre receive --overwrite")
+	}
 	for _, d := range c.differences {
 		out.Object(jsonDifference{"DIFFERENCE", id, c.name, d.Group, d.Name, string(d.kind)})
 	}
-	if !c.isDeclined {
-		out.Object(jsonChecked{"CHECKED", id, c.name, c.failure == "" && len(c.differences) == 0, len(c.differences), c.failure})
-	}
+	out.Object(jsonChecked{"CHECKED", id, c.name, c.failure == "" && len(c.differences) == 0, len(c.differences), c.failure})
 	switch {
 	case c.failure != "":
 		lookup.Warn(p.Stderr, label+" was not checked: "+console.Escape(c.failure))
@@ -143,10 +171,12 @@ func (p *Job) excuseHeldLinks(all []*copyCheck) {
 }
 
 // judgeChecks returns the result of the command. Without a selection, every receiver counts, unless it declines the files.
-func (p *Job) judgeChecks(all []*copyCheck) (err error) {
-	var answered []zyre.Peer
+func (p *Job) judgeChecks(all []*copyCheck, out *console.Printer) (err error) {
+	var found, answered []zyre.Peer
 	var differing, unchecked []string
+	advice := ": to update it, run this command without --check"
 	for _, c := range all {
+		found = append(found, *c.peer)
 		switch {
 		case c.failure == "":
 			answered = append(answered, *c.peer)
@@ -156,6 +186,12 @@ func (p *Job) judgeChecks(all []*copyCheck) (err error) {
 		if len(c.differences) > 0 {
 			differing = append(differing, c.name)
 		}
+		isBeyondARun := func(d difference) bool {
+			return d.kind == differenceKinds[mirror.Undisclosed] || d.kind == differenceKinds[mirror.Unreadable]
+		}
+		if c.blocked+len(c.warnings) > 0 || slices.ContainsFunc(c.differences, isBeyondARun) {
+			advice = ""
+		}
 	}
 	unreachable := lookup.Unreachable(p.node, p.receivers(p.node), "a receiver")
 	if unreachable != "" {
@@ -163,13 +199,17 @@ func (p *Job) judgeChecks(all []*copyCheck) (err error) {
 	}
 	if p.expectsDevices() {
 		unchecked = p.tracker.DevicesWithout(answered)
+		for _, name := range p.tracker.DevicesWithout(found) {
+			out.Object(jsonChecked{Type: "CHECKED", Name: name, Reason: "it is not here"})
+			lookup.Warn(p.Stderr, console.Escape(name)+" is not here: check that zyre receive is running there")
+		}
 	}
 	if len(differing) > 0 {
-		err = fmt.Errorf("the copy differs from the source at %s: to update it, run this command without --check", listNames(differing))
+		err = fmt.Errorf("the copy differs from the source at %s%s", listNames(differing), advice)
 	}
 	switch {
 	case len(unchecked) > 0:
-		err = errors.Join(err, fmt.Errorf("could not check %s: see the warnings, or check that zyre receive is running there", listNames(unchecked)))
+		err = errors.Join(err, fmt.Errorf("could not check %s: see the warnings for the reason", listNames(unchecked)))
 	case len(answered) == 0:
 		err = fmt.Errorf("waited %v: %w %s; check that zyre receive is running%s", p.Wait, errNobody, p.audience(), lookup.LeafHint(p.node))
 	}

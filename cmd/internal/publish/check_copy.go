@@ -32,10 +32,10 @@ const (
 	toDelete  differenceKind = "to-delete"
 )
 
-// differenceKinds has the kind of each finding other than mirror.Same.
+// differenceKinds has the kind of each finding that is a difference.
 var differenceKinds = map[mirror.Finding]differenceKind{
 	mirror.Missing: "missing", mirror.WasRemoved: "missing", mirror.OtherContent: "other-content", mirror.OtherType: "other-type",
-	mirror.Unreadable: "unreadable", mirror.Undisclosed: "refused",
+	mirror.OtherMode: otherMode, mirror.Unreadable: "unreadable", mirror.Undisclosed: "refused",
 }
 
 type difference struct {
@@ -50,6 +50,7 @@ type copyCheck struct {
 	failure     string // why it has not answered
 	isDeclined  bool   // it does not want the files at all
 	differences []difference
+	blocked     int             // how many of them a run would leave as they are, unless the receiver has --overwrite
 	lacksLink   map[string]bool // by the name of a skippedLink
 	warnings    []string        // escaped
 }
@@ -75,9 +76,14 @@ func (p *Job) checkCopy(ctx context.Context, m *service.Mesh, peer *zyre.Peer, s
 		failure, isFinal := errors.AsType[*service.Failure](err)
 		_, isConnected := p.node.Peer(peer.ID)
 		if isFinal || !isConnected || delay == retryBackoff.Max || clock.Sleep(ctx, delay) != nil {
-			reason := console.WithoutPackages(err.Error())
-			if isFinal {
-				reason = cmp.Or(usertext.Truncate(failure.Text, engine.MaxReason), reason)
+			reason := "it has stopped or disconnected"
+			switch {
+			case ctx.Err() != nil:
+				reason = context.Cause(ctx).Error()
+			case isFinal:
+				reason = cmp.Or(usertext.Truncate(failure.Text, engine.MaxReason), "it has refused")
+			case isConnected:
+				reason = "it does not answer: " + console.WithoutPackages(err.Error())
 			}
 			return &copyCheck{peer: peer, name: c.name, failure: reason, isDeclined: isFinal && rollout.IsForbidden(failure)}
 		}
@@ -103,19 +109,24 @@ func (p *Job) checkTrees(ctx context.Context, ask rollout.Comparer, source *sour
 // A treeCheck compares one tree with one copy. Its names are below the top.
 type treeCheck struct {
 	*copyCheck
-	job     *Job
-	ask     rollout.Comparer
-	tree    *mirrorTree
-	copies  map[string]mirror.Copy
-	digests map[string]string         // the files that have been read
-	kinds   map[string]differenceKind // the differences so far
+	job       *Job
+	ask       rollout.Comparer
+	tree      *mirrorTree
+	isSource  bool // the receiver's tree is the source itself, although other disks may be mounted in it there
+	copies    map[string]mirror.Copy
+	isWaiting bool                      // the tree is waiting to be adopted
+	unowned   string                    // an identical file that is not the sender's copy
+	digests   map[string]string         // the files that have been read
+	kinds     map[string]differenceKind // the differences so far
 }
 
-func (t *treeCheck) run(ctx context.Context, source *sourceReading) error {
+func (t *treeCheck) run(ctx context.Context, source *sourceReading) (err error) {
 	// This comes first, so that a receiver that declines hears no name.
-	if isSource, err := t.ask.IsSource(ctx, disk.Identity(t.tree.Dir)); err != nil || isSource {
-		t.warnings = append(t.warnings, "its "+console.Escape(t.tree.name)+" is the source itself")
+	if t.isSource, err = t.ask.IsSource(ctx, t.tree.identityFor(t.job.node)); err != nil {
 		return err
+	}
+	if t.isSource {
+		t.warnings = append(t.warnings, "its "+console.Escape(t.tree.name)+" is the source itself")
 	}
 	list, err := t.ask.Copies(ctx, nil)
 	if err != nil {
@@ -136,11 +147,33 @@ func (t *treeCheck) run(ctx context.Context, source *sourceReading) error {
 	if err := cmp.Or(t.checkDirs(ctx), t.checkSkippedLinks(ctx)); err != nil {
 		return err
 	}
+	switch {
+	case t.isSource:
+	case t.isWaiting:
+		t.warnings = append(t.warnings, "its "+console.Escape(t.tree.name)+" is waiting to be adopted, which a run does only if the source has most of its files")
+	case t.unowned != "":
+		t.warnings = append(t.warnings, describeUnowned(t.ask.Top, t.unowned))
+	}
 	return t.checkSurplus(ctx, list)
 }
 
+// addFinding adds the difference that a finding stands for, and reports whether there is one.
+func (t *treeCheck) addFinding(name string, isDir bool, finding mirror.Finding) (differs bool) {
+	t.isWaiting = t.isWaiting || finding == mirror.Adoptable || finding == mirror.OtherMode
+	if finding == mirror.Same || finding == mirror.Adoptable {
+		return false
+	}
+	isInTheWay := finding == mirror.OtherContent || finding == mirror.OtherType
+	if c := t.copies[name]; isInTheWay && c.State != mirror.Intact && c.State != mirror.Directory {
+		t.blocked++
+	}
+	t.add(name, isDir, cmp.Or(differenceKinds[finding], differenceKinds[mirror.Unreadable]))
+	return true
+}
+
 func (t *treeCheck) add(name string, isDir bool, kind differenceKind) {
-	if t.kinds[name] != "" {
+	isUsersName := t.isSource && kind == differenceKinds[mirror.Undisclosed] // The tree is not the sender's.
+	if t.kinds[name] != "" || isUsersName {
 		return
 	}
 	t.kinds[name] = kind
@@ -163,7 +196,7 @@ func (t *treeCheck) checkFiles(ctx context.Context, batch *readBatch) error {
 	for _, f := range batch.files {
 		if name, isInTree := t.below(f.name); isInTree && f.err == nil {
 			t.digests[name] = f.sha256
-			originals = append(originals, mirror.Original{Name: name, SHA256: f.sha256})
+			originals = append(originals, mirror.Original{Name: name, SHA256: f.sha256, Modes: disk.FileModes(disk.AccessOf(f.info))})
 			modes = append(modes, disk.AccessOf(f.info))
 		}
 	}
@@ -172,9 +205,10 @@ func (t *treeCheck) checkFiles(ctx context.Context, batch *readBatch) error {
 		o := &originals[i]
 		c, isCopy := t.copies[o.Name]
 		switch {
-		case finding != mirror.Same:
-			t.add(o.Name, false, cmp.Or(differenceKinds[finding], differenceKinds[mirror.Unreadable]))
-		case isCopy && c.State == mirror.Intact && !treeentry.IsLinkHex(o.SHA256) && !hasModeOf(&c, modes[i], 0o600&c.Mode):
+		case t.addFinding(o.Name, false, finding):
+		case !isCopy:
+			t.unowned = cmp.Or(t.unowned, o.Name)
+		case c.State == mirror.Intact && !treeentry.IsLinkHex(o.SHA256) && !hasModeOf(&c, modes[i], 0o600&c.Mode):
 			t.add(o.Name, false, otherMode)
 		}
 	}
@@ -187,7 +221,7 @@ func (t *treeCheck) checkDirs(ctx context.Context) error {
 	for _, dir := range t.job.modes.dirs {
 		isAllowed := hooks.Guard(t.job.node).OwnRefusal(access.Publish, dir.Name) == nil
 		if name, isInTree := t.below(dir.Name); isInTree && (isAllowed || t.copies[name].State == mirror.Directory) {
-			originals = append(originals, mirror.Original{Name: name})
+			originals = append(originals, mirror.Original{Name: name, Modes: disk.DirModes(disk.AccessOf(dir.Info))})
 			dirs = append(dirs, dir)
 		}
 	}
@@ -197,8 +231,7 @@ func (t *treeCheck) checkDirs(ctx context.Context) error {
 		c := t.copies[name]
 		isCovered := finding == mirror.Undisclosed && !dirs[i].IsEmpty // Rules may cover the files without their directories.
 		switch {
-		case finding != mirror.Same && !isCovered:
-			t.add(name, true, cmp.Or(differenceKinds[finding], differenceKinds[mirror.Unreadable]))
+		case !isCovered && t.addFinding(name, true, finding):
 		case c.State == mirror.Directory && c.Mode != 0 && !hasModeOf(&c, disk.AccessOf(dirs[i].Info), 0o700):
 			t.add(name, true, otherMode)
 		}
@@ -216,7 +249,7 @@ func (t *treeCheck) checkSkippedLinks(ctx context.Context) error {
 	}
 	findings, err := t.ask.Examine(ctx, originals)
 	for i, finding := range findings {
-		if finding != mirror.Same {
+		if finding != mirror.Same && !t.isSource {
 			t.lacksLink[t.tree.name+"/"+originals[i].Name] = true
 		}
 	}

@@ -55,7 +55,7 @@ func TestCheckFailsUnlessEveryReceiverThatCountsHasAnswered(t *testing.T) {
 		s.start("first", "publish SRC --mirror").wantExit(t, 0)
 		s.start("a", command).wantExit(t, 0)
 		s.start("b", command+" --expect choosy").wantExit(t, 1, "could not check choosy")
-		s.start("c", command+" --expect nas,absent").wantExit(t, 1, "could not check absent")
+		s.start("c", command+" --expect nas,absent").wantExit(t, 1, "absent is not here", "could not check absent")
 		s.start("plain", "receive DIR")
 		s.start("d", command).wantExit(t, 1, "could not check plain", "needs zyre receive --archive")
 		s.start("e", command+" --expect nas").wantExit(t, 0, "warning: plain ")

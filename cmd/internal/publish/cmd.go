@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"time"
 
@@ -45,7 +46,8 @@ has mirrored. With --stay, each start is a new publication, and the copies are
 compared with the source every few minutes.
 
 --mirror --check changes nothing. Both ends read every file, and each receiver
-lists what differs. The exit code is 0 only if all copies are identical.
+lists what differs. The exit code is 0 only if no content, type or mode
+differs at any of them.
 
 Without a roster, a receiver refuses to replace another sender's file. A mirror
 refuses to delete most of a copy that came from another directory or machine.
@@ -157,8 +159,10 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	case opt.To != "" && (opt.Stay || len(opt.Groups) > 0):
 		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
 	case opt.Check:
-		err = flags.WithServices(cmd, job.RunCheck)
-		return cmp.Or(err, job.Omitted())
+		if err = flags.WithServices(cmd, job.RunCheck); err == nil && job.Omitted() != nil {
+			return fmt.Errorf("a run would end with this error: %w", job.Omitted())
+		}
+		return err
 	case opt.To == "":
 		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))

@@ -28,7 +28,7 @@ func TestCheckReportsModesAndSkippedFiles(t *testing.T) {
 	l.publish("--mirror", 0)
 
 	check.NoError(t, os.Symlink("/outside", l.src+"/link"))
-	l.publish("--mirror --check", 1, "identical", "could not send 1 link")
+	l.publish("--mirror --check", 1, "identical", "a run would end with this error: could not send 1 link")
 	check.NoError(t, os.Symlink("/outside", l.copy+"/link"))
 	l.publish("--mirror --check", 0)
 	hosttest.WriteFiles(t, l.src, "line\nbreak")
@@ -65,4 +65,29 @@ func TestCheckObeysTheRosterAndTheRole(t *testing.T) {
 	check.Equal(t, "the exit code", code, 1)
 	check.Equal(t, "the receivers in "+stdout, strings.Count(stdout, "\n") == 1 && strings.HasSuffix(stdout, ": identical\n"), true)
 	check.Equal(t, "the denial in "+stderr, strings.Contains(stderr, filepath.Join(src, "denied")+": s1 may not publish"), true)
+}
+
+func TestCheckForeseesAnAdoption(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	check.NoError(t, os.CopyFS(l.copy, os.DirFS(l.src)))
+	for _, name := range []string{".", "d", "a", "b", "d/c"} {
+		hosttest.Chmod(t, filepath.Join(l.copy, name), check.Must(os.Stat(filepath.Join(l.src, name))).Mode())
+	}
+	hosttest.Chmod(t, l.src+"/a", 0o600)
+	hosttest.Chmod(t, l.copy+"/a", 0o644)
+	l.publish("--mirror --check", 0, unownedWarning)
+	l.restart("--adopt tree")
+	l.publish("--mirror --check", 1, "waiting to be adopted", "1 difference\n  other mode     tree/a\n")
+	l.publish("--mirror", 0, "ADOPTED   3 files")
+	l.publish("--mirror --check", 0)
+
+	hosttest.WriteFile(t, l.copy+"/b", "edited")
+	l.publish("--mirror --check", 1, "a run does not replace 1 file")
+}
+
+func TestCheckComparesASourceThatIsAlsoTheReceiversTree(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	hosttest.WriteFiles(t, l.src, ".git/HEAD")
+	clitest.StartReceiver(t, l.port, filepath.Dir(l.src), "home", "--archive", "--allow=any")
+	l.publish("--mirror --check --to=home --allow=any", 0, "is the source itself", "identical")
 }

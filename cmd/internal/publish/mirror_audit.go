@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
@@ -36,20 +37,47 @@ type surveyedEntry struct {
 	isEmpty  bool
 }
 
-// noteChange makes an audit due.
-func (m *mirrorRun) noteChange() { clock.Wake(m.auditDue) }
+// auditRest is how long a receiver is left out of the audits that others have made due.
+const auditRest = time.Minute
+
+// noteChange makes an audit of all receivers due.
+func (m *mirrorRun) noteChange() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, r := range m.receivers {
+		r.restsUntil = time.Time{}
+	}
+	clock.Wake(m.auditDue)
+}
+
+// requestAudit makes an audit of one receiver due.
+func (m *mirrorRun) requestAudit(peer engine.Identity) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r := m.receivers[peer]; r != nil {
+		r.restsUntil = time.Time{}
+		clock.Wake(m.auditDue)
+	}
+}
 
 // auditAll surveys the source, and schedules an audit for each receiver that is ready for one.
 func (m *mirrorRun) auditAll() {
 	var ready []engine.Identity
 	for _, p := range m.node.PeersByGroup(rollout.CompareGroup) {
-		if peer := rollout.Identify(m.node, &p); m.isReadyForAudit(peer) {
+		if peer := rollout.Identify(m.node, &p); time.Now().After(m.stateOf(peer).restsUntil) && m.isReadyForAudit(peer) {
 			ready = append(ready, peer)
 		}
 	}
 	if len(ready) == 0 {
 		return
 	}
+	m.mu.Lock()
+	for _, peer := range ready { // before the survey, so that a change during it is not forgotten
+		if r := m.receivers[peer]; r != nil {
+			r.restsUntil = time.Now().Add(auditRest)
+		}
+	}
+	m.mu.Unlock()
 	trees, err := m.survey()
 	if err != nil {
 		return // The command is ending.
@@ -68,7 +96,7 @@ func (m *mirrorRun) auditAll() {
 func (m *mirrorRun) isReadyForAudit(peer engine.Identity) bool {
 	r, status := m.stateOf(peer), m.statusOf(peer)
 	if status.IsReceiving {
-		m.noteChange()
+		m.requestAudit(peer)
 	}
 	return r.isOpen && !r.last.isDeclined && status.IsSubscribed && !status.IsReceiving
 }

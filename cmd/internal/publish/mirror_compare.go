@@ -36,6 +36,11 @@ type mirrorTree struct {
 	tags string // see sourceTags
 }
 
+// identityFor returns the rollout.MirrorRequest.Identity of the tree.
+func (t *mirrorTree) identityFor(node *zyre.Node) string {
+	return disk.Identity(t.Dir, hooks.Guard(node).Key(node.ID()).String())
+}
+
 // A comparison is the result of comparing one receiver's copies with the source.
 type comparison struct {
 	peer       engine.Identity
@@ -132,7 +137,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 }
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
-	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tags, disk.Identity(tree.Dir), m.disks())
+	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, tree.tags, tree.identityFor(m.node), m.disks())
 	if err == nil && m.noteOwnSource(c, top, invitation == mirror.IsSource, current) {
 		return nil
 	}

@@ -60,7 +60,7 @@ func (a *treeAudit) perform() (repaired []string, err error) {
 		a.revision = a.source.revision
 		a.dirs = a.source.dirs
 	} else {
-		a.run.noteChange()
+		a.run.requestAudit(a.ask.Peer)
 	}
 	for _, name := range names {
 		repaired = append(repaired, path.Join(a.ask.Top.Name, name))

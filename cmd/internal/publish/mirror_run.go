@@ -50,14 +50,15 @@ type mirrorRun struct {
 
 // A mirrorReceiver is the state of one peer. All clients that are not nodes share one.
 type mirrorReceiver struct {
-	isDue     bool // another comparison is needed
-	isRunning bool // its goroutine is
-	isOpen    bool // it may get files
-	last      comparison
-	sources   map[engine.File]bool          // see noteOwnSource
-	adopted   map[engine.File]string        // see isCurrent; the digests, by group and name
-	surveyed  []*surveyedTree               // not nil if an audit is needed
-	audits    map[engine.File]*auditHistory // by top; used only by its goroutine
+	isDue      bool // another comparison is needed
+	isRunning  bool // its goroutine is
+	isOpen     bool // it may get files
+	last       comparison
+	sources    map[engine.File]bool          // see noteOwnSource
+	adopted    map[engine.File]string        // see isCurrent; the digests, by group and name
+	restsUntil time.Time                     // see auditRest
+	surveyed   []*surveyedTree               // not nil if an audit is needed
+	audits     map[engine.File]*auditHistory // by top; used only by its goroutine
 }
 
 // watch extends the hooks of Tracker.Watch, so that each subscription waits for a comparison.
@@ -218,7 +219,7 @@ func (m *mirrorRun) compareAndOpen(peer engine.Identity, r *mirrorReceiver) {
 	m.changed.Broadcast()
 	m.mu.Unlock()
 	hooks.Of(m.job.content).Resume()
-	m.noteChange()
+	m.requestAudit(peer)
 	m.warnOfUnowned(&result)
 	if isDue { // Transfers wait during a comparison, so they get at least as much time.
 		_ = clock.Sleep(m.ctx, max(idleCheckInterval, time.Since(began)))

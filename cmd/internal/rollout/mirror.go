@@ -59,7 +59,7 @@ type MirrorRequest struct {
 	// list makes it the source of the copy, unless it IsTrial. Release 0.9.0 ignores both.
 	Source  string `json:"source,omitempty"`
 	IsTrial bool   `json:"trial,omitempty"`
-	// Identity is the disk.Identity of the directory. If the receiver's tree has it too, the response is only
+	// Identity is the disk.Identity of the directory, for the caller's key. If the receiver's tree has it too, the response is only
 	// mirror.IsSource. Release 0.9.0 ignores it.
 	Identity string `json:"identity,omitempty"`
 
@@ -97,10 +97,16 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 	if call.CallerKey.IsZero() {
 		sender = caller.Headers[naming.MirrorHeader]
 	}
+	isSource := false
+	if req.Identity != "" {
+		isSource, err = tree.IsSource(req.Identity, req.IsTrial)
+	}
 	switch {
+	case err != nil:
+		return nil, mirrorFailure(ctx, err)
 	case len(req.Source) > maxSource:
 		return nil, service.Fail(codeMalformed, "malformed tag of the source")
-	case req.Identity != "" && tree.IsSource(req.Identity):
+	case isSource:
 		return []byte(mirror.IsSource), nil
 	case len(req.Buckets) > mirror.Buckets:
 		return nil, service.Fail(codeMalformed, "too many buckets")

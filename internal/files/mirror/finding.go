@@ -7,6 +7,8 @@ type Finding = byte
 // The findings, as they appear in a response.
 const (
 	Same         Finding = '=' // that content, or for an Original without a digest, a directory
+	Adoptable    Finding = 'a' // the same, in a tree that is waiting for this sender; only for an Original with modes
+	OtherMode    Finding = 'm' // likewise, but the adoption would change its mode
 	Missing      Finding = '-'
 	WasRemoved   Finding = 'r' // nothing, although something was delivered
 	OtherContent Finding = 'c'

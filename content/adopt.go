@@ -231,6 +231,7 @@ func (t mirroredTree) isUnownedMatch(ctx context.Context, e *filemq.Entry) bool 
 func (t mirroredTree) adoptOriginal(ctx context.Context, a *adoption, e filemq.Entry) (mirror.Match, error) {
 	store := hooks.Of(t.Store)
 	e.Modes = clipModes(e.Path, e.Modes)
+	t.noteModes(e.Path, e.Modes)
 	if disk.AreDirModes(e.Modes) {
 		if isAdopted, err := t.adoptDir(ctx, a, e.Path); !isAdopted {
 			return mirror.NoMatch, err

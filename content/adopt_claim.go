@@ -26,6 +26,7 @@ var errNotHandedOver = errors.New("content: the directory is waiting to be adopt
 type claim struct {
 	// unnamed contains the entries that the sender has not named yet, and whether each counts toward a majority.
 	unnamed       map[string]bool
+	byTag         map[string]string // those that count, for mirror.Original.Excluded
 	named, voters int               // the files that count: those that it has named, and all
 	originals     []mirror.Original // what it has said of the entries that exist
 	isOwner       bool              // the tree is its mirror already
@@ -38,7 +39,7 @@ func (c *claim) isProven() bool { return c.isOwner || c.voters == 0 || 2*c.named
 // newClaim reads the tree. As in mirror.Plan.Loss, hidden files count only if there are no others: two unrelated
 // repositories have much of .git in common, and two clones may have little. The same applies to what cannot be sent.
 func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
-	c := &claim{unnamed: map[string]bool{}}
+	c := &claim{unnamed: map[string]bool{}, byTag: map[string]string{}}
 	var visible, hidden []string
 	ownsTree := t.ownsTree(t.top)
 	err := fs.WalkDir(t.senders.Root().FS(), t.top, func(name string, e fs.DirEntry, err error) error {
@@ -62,6 +63,7 @@ func (t mirroredTree) newClaim(ctx context.Context) (*claim, error) {
 	}
 	for _, key := range visible {
 		c.unnamed[key] = true
+		c.byTag[mirror.Tag(strings.TrimPrefix(key, norm.NFC.String(t.prefix)))] = key
 	}
 	c.voters = len(visible)
 	return c, err
@@ -75,6 +77,11 @@ func (t mirroredTree) canBeSent(name string, e fs.DirEntry) bool {
 // add counts the originals of one request.
 func (c *claim) add(top string, originals []mirror.Original) {
 	for _, o := range originals {
+		if key := c.byTag[o.Excluded]; c.unnamed[key] {
+			delete(c.unnamed, key)
+			c.named++
+			continue
+		}
 		key := norm.NFC.String(path.Join(top, o.Name))
 		counts, exists := c.unnamed[key]
 		if !exists || !isValidOriginal(top, &o) || len(o.SHA256)+len(o.Modes) > maxOriginalText {

@@ -378,7 +378,7 @@ func TestAnAdoptionLeavesTheGroupItsWriteAccess(t *testing.T) {
 	_, _, err := tree.Match(t.Context(), []mirror.Original{{Name: "d", Modes: "755/"}, {Name: ".", Modes: "775" + elsewhere + "/"}}, true)
 	l.must(err)
 	hosttest.WantModes(t, l.inbox, map[string]string{"tree": "drwxrwxr-x", "tree/d": "dtrwxr-xr-x"})
-	for c := range tree.Copies(t.Context(), nil) {
+	for c := range tree.Copies(t.Context()) {
 		listed := check.Must(mirror.ParseCopy(string(c.Append(nil))))
 		check.Equal(t, c.Name+" is listed as adopted", listed.IsAdopted, true)
 	}

@@ -27,6 +27,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 	case b.rights.isInSource(name):
 		return want, want.Size, nil
 	}
+	b.noteModes(name, want.Modes)
 	kind := usualAttempt
 	for {
 		// An additional publisher supplies piece digests, so it needs the permission too.

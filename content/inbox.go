@@ -142,6 +142,7 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if b.rights.isInSource(name) {
 		return presentFile{b, want}, nil
 	}
+	b.noteModes(name, want.Modes)
 	isMissing := b.senders.Missing(name)
 	if err := b.admit(ctx, name, want.SHA256, isMissing); err != nil {
 		return nil, err

@@ -131,7 +131,7 @@ func (c *Content) forgetAbsent(senders *sync.Map) {
 	}
 }
 
-func (t mirroredTree) Copies(ctx context.Context, buckets []byte) iter.Seq2[mirror.Copy, error] {
+func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {
 	return func(yield func(mirror.Copy, error) bool) {
 		t.rights.c.departures.await(ctx, t.prefix)
 		store := hooks.Of(t.Store)
@@ -139,9 +139,6 @@ func (t mirroredTree) Copies(ctx context.Context, buckets []byte) iter.Seq2[mirr
 		arriving := t.incoming.versions()
 		var unflushed []string
 		inspect := func(name string) bool {
-			if len(buckets) > 0 {
-				return false
-			}
 			if !store.IsFlushed(name) {
 				unflushed = append(unflushed, name)
 			}
@@ -149,12 +146,6 @@ func (t mirroredTree) Copies(ctx context.Context, buckets []byte) iter.Seq2[mirr
 		}
 		owner := t.asOwner(ctx)
 		for c := range t.mirror.Copies(owner, t.prefix, inspect) {
-			if len(buckets) > 0 {
-				if !slices.Contains(buckets, mirror.BucketOf(c.Name)) {
-					continue
-				}
-				t.glance(&c)
-			}
 			c.Allowed = int64(limit.Allowed)
 			c.IsAdopted = limit.IsAdopted
 			if c.IsAdopted {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io/fs"
+	"iter"
 	"path"
 	"runtime"
 	"slices"
@@ -22,29 +23,44 @@ import (
 
 func (t mirroredTree) Sums(ctx context.Context) (*mirror.Sums, error) {
 	var sums mirror.Sums
+	modes := &t.rights.makeTrees().modes
 	for c := range t.mirror.Copies(t.asOwner(ctx), t.prefix, func(string) bool { return false }) {
-		t.glance(&c)
-		sums.Add(c.Name, c.SHA256, c.Mode)
+		sums.Add(c.Name, c.SHA256, modes.of(path.Join(t.top, c.Name)))
 	}
 	return &sums, cmp.Or(ctx.Err(), t.Moved())
 }
 
-// glance completes a copy that has not been inspected. It relies on the store to know the content.
-func (t mirroredTree) glance(c *mirror.Copy) {
-	if c.State == mirror.Directory {
-		return
+func (t mirroredTree) Buckets(ctx context.Context, buckets []byte) iter.Seq2[mirror.Copy, error] {
+	return func(yield func(mirror.Copy, error) bool) {
+		modes := &t.rights.makeTrees().modes
+		for c := range t.mirror.Copies(t.asOwner(ctx), t.prefix, func(string) bool { return false }) {
+			if !slices.Contains(buckets, mirror.BucketOf(c.Name)) {
+				continue
+			}
+			name := path.Join(t.top, c.Name)
+			c.Mode = modes.of(name)
+			if c.State != mirror.Directory {
+				c.State = t.presumedState(name)
+			}
+			if !yield(c, nil) {
+				return
+			}
+		}
+		if err := cmp.Or(ctx.Err(), t.Moved()); err != nil {
+			yield(mirror.Copy{}, err)
+		}
 	}
-	name := t.prefix + c.Name
-	info, err := t.senders.Lstat(name)
-	if err != nil || info.IsDir() {
-		c.State = mirror.Removed
-		return
+}
+
+// presumedState returns the state of a copy. It relies on the store to know the content.
+func (t mirroredTree) presumedState(name string) mirror.State {
+	if info, err := t.senders.Lstat(name); err != nil || info.IsDir() {
+		return mirror.Removed
 	}
-	c.Mode = int64(info.Mode().Perm())
-	c.Group = int64(disk.AccessOf(info).Group)
 	if known, _ := hooks.Of(t.Store).Indexed(name); !t.senders.Get(name).Covers(known.Entry.SHA256) {
-		c.State = mirror.Modified
+		return mirror.Modified
 	}
+	return mirror.Intact
 }
 
 func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) ([]mirror.Finding, error) {

@@ -15,8 +15,9 @@ import (
 
 // senderTrees is what an inbox knows about the trees of a connected mirrorSender.
 type senderTrees struct {
-	sources     sync.Map    // the set of those that are its source
-	offered     sync.Map    // the set of those that it has been invited to adopt
+	sources     sync.Map // the set of those that are its source
+	offered     sync.Map // the set of those that it has been invited to adopt
+	modes       announcedModes
 	hasIdentity atomic.Bool // it identifies its sources, which release 0.9.0 does not
 }
 

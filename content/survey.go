@@ -13,12 +13,12 @@ import (
 // This file lets a publisher compare its files with a receiver's, and repair the differences.
 
 // survey implements hooks.Content.Survey.
-func (c *Content) survey(ctx context.Context) (files []hooks.Surveyed[hooks.File], revision uint64, err error) {
+func (c *Content) survey(ctx context.Context) (files []hooks.Surveyed[hooks.File], err error) {
 	out, err := c.openOutbox()
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	entries, revision, err := hooks.Of(out).Survey(ctx)
+	entries, err := hooks.Of(out).Survey(ctx)
 	for _, s := range entries {
 		if !s.Entry.Deleted {
 			f := hooks.File{SHA256: s.Entry.SHA256.String()}
@@ -26,7 +26,7 @@ func (c *Content) survey(ctx context.Context) (files []hooks.Surveyed[hooks.File
 			files = append(files, hooks.Surveyed[hooks.File]{Entry: f, Modes: c.dirs.ownModes(&s.Entry), Revision: s.Revision})
 		}
 	}
-	return files, revision, err
+	return files, err
 }
 
 // repeat implements hooks.Content.Repeat.

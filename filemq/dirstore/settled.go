@@ -108,10 +108,10 @@ const allNames = "."
 func (s *Store) rescan() { s.checkSoon(allNames) }
 
 // survey implements hooks.Store.Survey.
-func (s *Store) survey(ctx context.Context) (entries []hooks.Surveyed[filemq.Entry], revision uint64, err error) {
+func (s *Store) survey(ctx context.Context) (entries []hooks.Surveyed[filemq.Entry], err error) {
 	s.rescan()
 	if err := s.Settle(ctx); err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	s.index.mu.Lock()
 	defer s.index.mu.Unlock()
@@ -119,7 +119,7 @@ func (s *Store) survey(ctx context.Context) (entries []hooks.Surveyed[filemq.Ent
 	for _, r := range s.index.records {
 		entries = append(entries, hooks.Surveyed[filemq.Entry]{Entry: r.entry, Modes: r.entry.Modes, Revision: uint64(r.rev)})
 	}
-	return entries, uint64(s.index.rev), nil
+	return entries, nil
 }
 
 // status implements hooks.Store.Status.

@@ -40,7 +40,7 @@ type Content struct {
 	// from these peers, or from any if there are none.
 	Resume func(peers ...zre.ID)
 	// Survey is Store.Survey for the published files, without their deletions.
-	Survey func(context.Context) (files []Surveyed[File], revision uint64, err error)
+	Survey func(context.Context) (files []Surveyed[File], err error)
 	// Repeat sends files to a peer again. Of one without a digest, it sends only the modes. It needs ContentOptions.MaySend.
 	Repeat func(peer zre.ID, key curve.Key, files []File)
 	// Results calls use with the table of results. use must not block, or call anything but the table.
@@ -227,10 +227,11 @@ type MirroredTree interface {
 	// must follow their entries. isLast finishes the adoption, or refuses it with mirror.ErrUnrelated. adopted
 	// also has the names of earlier calls that were undecided.
 	Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error)
-	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut. With
-	// buckets, it yields only the copies in those, and neither reads nor flushes a file.
-	Copies(ctx context.Context, buckets []byte) iter.Seq2[mirror.Copy, error]
-	// Sums summarizes the copies in all buckets.
+	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut.
+	Copies(context.Context) iter.Seq2[mirror.Copy, error]
+	// Buckets yields the copies in some buckets, each with the mode that the sender has last announced. It reads no file.
+	Buckets(ctx context.Context, buckets []byte) iter.Seq2[mirror.Copy, error]
+	// Sums summarizes all buckets, without a system call for any file.
 	Sums(context.Context) (*mirror.Sums, error)
 	// Examine compares entries of the source with the tree. It reads the file for each original that has a digest.
 	Examine(context.Context, []mirror.Original) ([]mirror.Finding, error)

@@ -33,7 +33,7 @@ type Store[Entry, Digest any] struct {
 	// Rescan makes the store examine all files, so that Settle also covers changes that it has not noticed yet.
 	Rescan func()
 	// Survey calls Rescan and Settle, and then returns all entries, including deletions, in no order.
-	Survey func(context.Context) (entries []Surveyed[Entry], revision uint64, err error)
+	Survey func(context.Context) (entries []Surveyed[Entry], err error)
 	// Status returns how far the store has come in publishing its files.
 	Status func() StoreStatus
 

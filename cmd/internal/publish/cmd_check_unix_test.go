@@ -91,3 +91,11 @@ func TestCheckComparesASourceThatIsAlsoTheReceiversTree(t *testing.T) {
 	clitest.StartReceiver(t, l.port, filepath.Dir(l.src), "home", "--archive", "--allow=any")
 	l.publish("--mirror --check --to=home --allow=any", 0, "is the source itself", "identical")
 }
+
+func TestExcludedFilesCountTowardAnAdoption(t *testing.T) {
+	l := newMirrorLab(t, "--archive")
+	hosttest.WriteFiles(t, l.src, "modules/1", "modules/2", "modules/3", "modules/é/4")
+	check.NoError(t, os.CopyFS(l.copy, os.DirFS(l.src)))
+	l.restart("--adopt tree")
+	l.publish("--mirror --exclude=modules", 0, "ADOPTED   3 files")
+}

@@ -24,15 +24,13 @@ import (
 // A surveyedTree is a tree as the outbox has published it. It is never modified.
 type surveyedTree struct {
 	*mirrorTree
-	entries  map[string]surveyedEntry // by name below the top
-	dirs     map[string]disk.Access   // those entries that are directories
-	sums     mirror.Sums
-	revision uint64
+	entries map[string]surveyedEntry // by name below the top
+	sums    mirror.Sums
 }
 
 type surveyedEntry struct {
 	sha256   string // "" for a directory
-	access   disk.Access
+	mode     int64  // permission bits
 	revision uint64 // when a file last changed
 	isEmpty  bool
 }
@@ -102,24 +100,23 @@ func (m *mirrorRun) isReadyForAudit(peer engine.Identity) bool {
 }
 
 func (m *mirrorRun) survey() (trees []*surveyedTree, err error) {
-	files, revision, err := hooks.Of(m.job.content).Survey(m.ctx)
+	files, err := hooks.Of(m.job.content).Survey(m.ctx)
 	dirs := *m.dirs.Load()
 	for _, tree := range m.job.trees {
-		t := &surveyedTree{mirrorTree: tree, entries: map[string]surveyedEntry{}, dirs: map[string]disk.Access{}, revision: revision}
+		t := &surveyedTree{mirrorTree: tree, entries: map[string]surveyedEntry{}}
 		for _, f := range files {
 			name, isInTree := strings.CutPrefix(f.Entry.Name, tree.name+"/")
 			if isInTree && f.Entry.Group == m.job.Groups[0] {
 				e := surveyedEntry{sha256: f.Entry.SHA256, revision: f.Revision}
 				if modes := disk.ParseModes(f.Modes); len(modes) > 0 {
-					e.access = modes[0]
+					e.mode = int64(modes[0].Mode.Perm())
 				}
-				t.add(name, e, 0o600)
+				t.add(name, e)
 			}
 		}
 		for _, dir := range dirs {
 			if name, isInTree := strings.CutPrefix(dir.Name+"/", tree.name+"/"); isInTree {
-				t.dirs[path.Clean(name)] = disk.AccessOf(dir.Info)
-				t.add(path.Clean(name), surveyedEntry{access: disk.AccessOf(dir.Info), isEmpty: dir.IsEmpty}, 0o700)
+				t.add(path.Clean(name), surveyedEntry{mode: int64(disk.AccessOf(dir.Info).Mode.Perm()), isEmpty: dir.IsEmpty})
 			}
 		}
 		trees = append(trees, t)
@@ -127,15 +124,17 @@ func (m *mirrorRun) survey() (trees []*surveyedTree, err error) {
 	return trees, err
 }
 
-func (t *surveyedTree) add(name string, e surveyedEntry, ownerBits int64) {
+func (t *surveyedTree) add(name string, e surveyedEntry) {
 	if _, isKnown := t.entries[name]; !isKnown { // A file that has become a directory is still published for a moment.
 		t.entries[name] = e
-		t.sums.Add(name, e.sha256, int64(e.access.Mode.Perm())|ownerBits)
+		t.sums.Add(name, e.sha256, e.mode)
 	}
 }
 
 // hasMode reports whether an entry has permissions that a copy could lack.
-func (e *surveyedEntry) hasMode() bool { return e.access.Mode != 0 && !treeentry.IsLinkHex(e.sha256) }
+func (e *surveyedEntry) hasMode() bool {
+	return disk.HasModes && e.mode != 0 && !treeentry.IsLinkHex(e.sha256)
+}
 
 // audit compares a receiver's copies with a survey, and repairs them. It runs in place of a comparison.
 func (m *mirrorRun) audit(id engine.Identity, r *mirrorReceiver, trees []*surveyedTree) {

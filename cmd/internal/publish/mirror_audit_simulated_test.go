@@ -76,16 +76,21 @@ func TestAStandingMirrorRepairsAMissedChangeOfMode(t *testing.T) {
 		t.Skip("this system has no modes")
 	}
 	playAudit(t, "", func(t *testing.T, s *auditScene) {
-		for name, want := range map[string]string{"f0": "-rwx------", "d": "drwx------"} {
-			hosttest.Chmod(t, filepath.Join(s.source, name), 0o700)
-			for hosttest.Mode(s.copyOf(name)) != want {
-				time.Sleep(100 * time.Millisecond)
-			}
-			hosttest.Chmod(t, s.copyOf(name), 0o755) // as if the change had never arrived
-			time.Sleep(5 * time.Minute)
-			check.Equal(t, "the mode of "+name, hosttest.Mode(s.copyOf(name)), want)
-			s.p.wantText(t, "has repaired run/"+name, true)
-		}
+		s.p.Stop()
+		hosttest.Chmod(t, filepath.Join(s.source, "f0"), 0o700)
+		hosttest.Chmod(t, filepath.Join(s.source, "d"), 0o700)
+		s.isLosing.Store(5)
+		s.p.Start()
+		time.Sleep(time.Minute)
+		check.Equal(t, "the modes", hosttest.Mode(s.copyOf("f0"))+hosttest.Mode(s.copyOf("d")), "-rwx------drwx------")
+		s.p.wantText(t, "run/d, run/d/f, run/f0", true)
+
+		s.write("f1", "new")
+		hosttest.Chmod(t, filepath.Join(s.source, "f1"), 0o644)
+		time.Sleep(3 * time.Second)
+		hosttest.Chmod(t, s.copyOf("f1"), 0o600)
+		time.Sleep(5 * time.Minute)
+		check.Equal(t, "the user's mode", hosttest.Mode(s.copyOf("f1")), "-rw-------")
 	})
 }
 

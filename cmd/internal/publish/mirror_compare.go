@@ -172,7 +172,7 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 		current[f]++
 	}
 	if err == nil && invitation == mirror.Adopts {
-		return m.offerForAdoption(c, top, m.withMetadata(tree, m.originals(tree, published, nil)))
+		return m.offerForAdoption(c, top, append(m.excluded(c, tree), m.withMetadata(tree, m.originals(tree, published, nil))...))
 	}
 	return err
 }

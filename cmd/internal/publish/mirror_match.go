@@ -3,6 +3,7 @@ package publish
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -19,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
+	"golang.org/x/text/unicode/norm"
 )
 
 // originals returns the files of a tree that a receiver has not listed, sorted by name. published has the digests of
@@ -69,6 +72,20 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 			all = append(all, mirror.Original{Name: path.Clean(name), Modes: disk.DirModes(disk.AccessOf(dir.Info))})
 		}
 	}
+	return all
+}
+
+// excluded returns the originals for the files that --exclude leaves out of a tree. A copy may well have them.
+func (m *mirrorRun) excluded(c *comparison, tree *mirrorTree) (all []mirror.Original) {
+	if peer, _ := m.node.Peer(c.peer.ID); len(tree.Exclude) == 0 || !rollout.Compares(&peer) {
+		return nil
+	}
+	_ = fs.WalkDir(os.DirFS(tree.Dir), ".", func(name string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() && tree.Exclude.Match(name, false) {
+			all = append(all, mirror.Original{Excluded: mirror.Tag(norm.NFC.String(name))})
+		}
+		return m.ctx.Err()
+	})
 	return all
 }
 

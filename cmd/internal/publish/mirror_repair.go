@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -19,12 +18,8 @@ import (
 type auditHistory struct {
 	mirror.Audit
 	// gaps has the copy's sums minus those of the source, for the buckets whose differences are there to stay, such as
-	// a hotfix, or the effect of a umask. They are not listed again while that is unchanged.
+	// a hotfix. They are not listed again while that is unchanged.
 	gaps mirror.Sums
-	// These are those of the source at the last audit that left nothing open. A mode is repaired only if the source has
-	// changed since, because otherwise the user has changed the copy.
-	revision uint64
-	dirs     map[string]disk.Access
 }
 
 // A treeAudit is one audit of one copy.
@@ -49,18 +44,11 @@ func (a *treeAudit) perform() (repaired []string, err error) {
 		return nil, err
 	}
 	due, names := a.Note(a.found)
-	isSettled := true
 	for d := range a.found {
 		if a.IsOpen(d) {
 			a.gaps[mirror.BucketOf(strings.TrimSuffix(d.Name, "/"))] = 0
-			isSettled = false
+			a.run.requestAudit(a.ask.Peer)
 		}
-	}
-	if isSettled {
-		a.revision = a.source.revision
-		a.dirs = a.source.dirs
-	} else {
-		a.run.requestAudit(a.ask.Peer)
 	}
 	for _, name := range names {
 		repaired = append(repaired, path.Join(a.ask.Top.Name, name))
@@ -122,21 +110,18 @@ func (a *treeAudit) examine(buckets []byte) error {
 
 // compare adds the difference between a copy and its original, if there is one that the mirror should repair.
 func (a *treeAudit) compare(c *mirror.Copy, e *surveyedEntry) {
-	name, ownerBits, hasChanged := c.Name, 0o600&c.Mode, e.revision > a.revision
+	name := c.Name
 	switch {
-	case c.State == mirror.Directory && c.Mode != 0:
+	case c.State == mirror.Directory:
 		name += "/"
-		ownerBits = 0o700
-		hasChanged = a.dirs[c.Name] != e.access
 	case c.State != mirror.Intact || c.Disk == "": // Without the mark, it is a hotfix.
 		return
 	case c.SHA256 != e.sha256:
 		a.addOutdated(name)
 		return
 	}
-	mayHaveSetIt := rollout.PartOf(a.peer) == rollout.Runs // Its command would not run again.
-	if hasChanged && !mayHaveSetIt && e.hasMode() && !hasModeOf(c, e.access, ownerBits) {
-		a.found[mirror.Difference{Name: name, Defect: mirror.WrongMode, Wanted: fmt.Sprint(e.access, e.revision)}] = true
+	if e.hasMode() && c.Mode != e.mode {
+		a.found[mirror.Difference{Name: name, Defect: mirror.WrongMode, Wanted: fmt.Sprint(e.mode, e.revision)}] = true
 	}
 }
 

@@ -153,7 +153,11 @@ func serveCopies(ctx context.Context, call *service.Request, tree hooks.Mirrored
 		}
 	}
 	var part []byte
-	for c, err := range tree.Copies(ctx, req.Buckets) {
+	copies := tree.Copies(ctx)
+	if len(req.Buckets) > 0 {
+		copies = tree.Buckets(ctx, req.Buckets)
+	}
+	for c, err := range copies {
 		if err != nil {
 			return nil, mirrorFailure(ctx, err)
 		}

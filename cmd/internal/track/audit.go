@@ -69,7 +69,7 @@ func (a *auditor) audit(ctx context.Context) (isSettled bool) {
 	if a.isCopying() {
 		return false
 	}
-	originals, _, err := hooks.Of(a.src).Survey(ctx)
+	originals, err := hooks.Of(a.src).Survey(ctx)
 	if err != nil || a.isCopying() {
 		return false
 	}
@@ -122,12 +122,17 @@ func (a *auditor) defectOf(o *hooks.Surveyed[filemq.Entry]) (_ mirror.Defect, di
 	return mirror.WrongMode, has.Mode.Perm()|0o600 != modes[0].ModeFor(has.Group)|0o600
 }
 
-// repair sets the server's gate, and has it repeat the changes that the copy has missed.
 func (a *auditor) repair(ctx context.Context, due []mirror.Difference) {
-	gate := sendgate.Gate{IsCurrent: func(string, curve.Key, string, string) bool { return transfer.IsLost(ctx) }}
+	var repeats []sendgate.Repeat
 	for _, d := range due {
 		a.dst.log.Info(transfer.Repairing, "file", d.Name)
-		gate.Repeats = append(gate.Repeats, sendgate.Repeat{Key: a.key, Path: "/" + d.Name, OnlyModes: d.Defect == mirror.WrongMode})
+		repeats = append(repeats, sendgate.Repeat{Key: a.key, Path: "/" + d.Name, OnlyModes: d.Defect == mirror.WrongMode})
 	}
-	hooks.Of(a.server).Restrict(gate)
+	a.repeat(ctx, repeats...)
+}
+
+// repeat sets the server's gate, and has it send some changes again.
+func (a *auditor) repeat(ctx context.Context, repeats ...sendgate.Repeat) {
+	isLost := func(string, curve.Key, string, string) bool { return transfer.IsLost(ctx) }
+	hooks.Of(a.server).Restrict(sendgate.Gate{IsCurrent: isLost, Repeats: repeats})
 }

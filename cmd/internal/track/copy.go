@@ -42,7 +42,8 @@ type trackedCopy struct {
 	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
 	followed sync.Map // for each name, the disk.Access of the source that its copy last got in this run
 
-	src atomic.Pointer[dirstore.Store] // the store of source, whose first scan may begin before this is set
+	request func(name string)              // has the server send a file; set before the client subscribes
+	src     atomic.Pointer[dirstore.Store] // the store of source, whose first scan may begin before this is set
 
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256

@@ -23,6 +23,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -251,7 +252,8 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	events := transfer.NewQueue()
 	defer func() { err = cmp.Or(err, printRest(events, out)) }()
 	audits := &auditor{src: src, dst: dst, server: server, key: keys.PublicKey()}
-	audits.repair(ctx, nil)
+	audits.repeat(ctx)
+	dst.request = func(name string) { audits.repeat(ctx, sendgate.Repeat{Key: audits.key, Path: "/" + name}) }
 	clientCfg := t.clientConfig(audits, keys, events)
 	clientCfg.Network = serverCfg.Network
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)

@@ -140,6 +140,10 @@ func (c *trackedCopy) PreservesModes() bool { return true }
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 	c.noteFollowed(&e)
 	if !disk.AreDirModes(e.Modes) && c.receipts.Get(e.Path).IsTombstone() {
+		if c.lastCopied(e.Path).IsZero() && c.receipts.Missing(e.Path) { // It has been pruned since the client listed it.
+			c.request(e.Path)
+			return nil
+		}
 		e.ModTime = time.Time{}
 		modes := disk.ParseModes(e.Modes)
 		if info, err := c.receipts.Lstat(e.Path); err == nil && modes != nil {

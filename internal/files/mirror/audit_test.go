@@ -56,7 +56,7 @@ func TestTheGapBetweenSumsDependsOnlyOnTheDifferences(t *testing.T) {
 		return copied.Total() - source.Total()
 	}
 	check.Equal(t, "equal trees", gap("1", "1", 0o664), 0)
-	check.Equal(t, "a umask", gap("1", "1", 0o644) != 0, true)
-	check.Equal(t, "a umask after an edit", gap("2", "2", 0o644), gap("1", "1", 0o644))
+	check.Equal(t, "another mode", gap("1", "1", 0o644) != 0, true)
+	check.Equal(t, "another mode after an edit", gap("2", "2", 0o644), gap("1", "1", 0o644))
 	check.Equal(t, "a missed edit, and a missed return", gap("1", "2", 0o664) != gap("2", "1", 0o664), true)
 }

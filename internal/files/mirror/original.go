@@ -23,6 +23,9 @@ type Original struct {
 	SHA256  string `json:"sha256,omitempty"` // in hex; empty for a directory
 	ModTime int64  `json:"time,omitempty"`   // see framing.FileTime
 	Modes   string `json:"modes,omitempty"`  // as in a filemq.Entry; those of its parents are optional
+	// Excluded replaces all other fields. It is the Tag of the name of a file that the source has, but does not send. That
+	// counts toward an adoption, without revealing the name.
+	Excluded string `json:"excluded,omitempty"`
 	// WasUndecided asks only whether a file has been adopted since it was first named.
 	WasUndecided bool `json:"again,omitempty"`
 	// IsSurplus makes the Finding for a directory OtherContent, unless all its entries are the sender's.

@@ -106,6 +106,9 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 		switch {
 		case !fresh:
 			c.counts.duplicates.Add(1)
+			if c.cfg.Duplicate != nil {
+				c.cfg.Duplicate(r)
+			}
 			continue
 		case missing > 0:
 			c.counts.gaps.Add(1)

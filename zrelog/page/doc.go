@@ -11,8 +11,8 @@
 // Gray means that there is no data: the node had not reported yet, or the collector was stopped or
 // frozen for over 3 s. The whole page turns gray while the collector is unreachable, or has been
 // unable to write for 5 s. After the collector restarts, a node that has not reported since is
-// shown as "unknown" for ten minutes. A connection is "unknown" if its ENTER record has been
-// deleted.
+// shown as "unknown" for ten minutes. A connection is "unknown" if its ENTER record is neither
+// in the log nor among those that its node has resent to this collector.
 //
 // Events are shown in the collector's time, but log lines keep the timestamps of their nodes. An
 // outage is counted from the node's last response, which is an estimate, to its next sign of life. A node that disappeared without a clean shutdown stays listed for a day,

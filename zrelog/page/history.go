@@ -30,6 +30,7 @@ type history struct {
 	// live has the last day, and archives the other requested periods. They have separate locks, so that
 	// loading an archive delays neither the live page nor the metrics.
 	live, archives shelf
+	replays        story.Replays
 }
 
 // A shelf keeps periods up to date.
@@ -52,9 +53,14 @@ func (h *history) update(s *shelf) {
 
 // stored notes records that were appended to the store. It does not wait for a request.
 func (h *history) stored(records []zrelog.Record) {
+	h.replays.AddStored(records)
 	h.live.backlog.add(records)
 	h.archives.backlog.add(records)
 }
+
+// Duplicate passes the page a record that the collector has discarded because it was stored before; use it as
+// collector.Config.Duplicate. The page then knows the connections that began before a rotated log. It does not retain r.
+func (p *Page) Duplicate(r *zrelog.Record) { p.history.replays.AddDuplicate(r) }
 
 // SetCollector sets the ID of the collector's own node, so that the page can label it.
 func (p *Page) SetCollector(id zre.ID) { p.history.self.Store(id) }

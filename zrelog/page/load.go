@@ -11,7 +11,7 @@ import (
 // load reads a period from the store. If until is zero or in the future, the period follows the present.
 func (h *history) load(ctx context.Context, from, until time.Time) (*period, error) {
 	s := h.opt.Store
-	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}, clocks: clocks{}}
+	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}, clocks: clocks{}, replays: &h.replays}
 	if until.Before(p.loadedAt) {
 		p.until = until
 	}

@@ -25,6 +25,7 @@ type period struct {
 	changes  []*story.Change
 	statuses int // number of Status records in changes
 	clocks   clocks
+	replays  *story.Replays
 	story    *story.Story
 	// loaded has the recent records that load has read, which the backlog may contain too.
 	loaded map[recordID]bool
@@ -148,6 +149,7 @@ func kept(c *story.Change) bool { return c.Event != zrelog.Text }
 func (p *period) newStory() *story.Story {
 	s := story.New()
 	s.MarkCollector(p.self)
+	s.UseReplays(p.replays)
 	return s
 }
 

@@ -149,6 +149,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		defer p.close()
 		shown = p.page
 		sink = pageSink{pruned, shown, &waiting}
+		cfg.Duplicate = shown.Duplicate
 		web = p.url
 	}
 	cfg.Sink = sink

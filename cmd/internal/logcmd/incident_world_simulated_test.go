@@ -67,6 +67,7 @@ type incident struct {
 	lan       *zyretest.LAN
 	config    zyre.Config
 	keepsIDs  bool
+	db        string // the path of store
 	store     store.Store
 	page      *page.Page
 	began     time.Time
@@ -90,7 +91,8 @@ func (s crashingStore) Append(ctx context.Context, records []zrelog.Record) erro
 func newIncident(t *testing.T, lan *zyretest.LAN, config zyre.Config, keepsIDs bool) *incident {
 	config.Logger = slog.New(slog.DiscardHandler)
 	in := &incident{t: t, lan: lan, config: config, keepsIDs: keepsIDs, began: time.Now()}
-	in.store = check.Must(sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{}))
+	in.db = filepath.Join(t.TempDir(), "log.db")
+	in.store = check.Must(sqlite.Open(t.Context(), in.db, sqlite.Options{}))
 	in.add("collector", in.collect)
 	for i := 1; i <= 4; i++ {
 		in.add(fmt.Sprint("pump-", i), in.listen)
@@ -134,7 +136,7 @@ func (in *incident) collect(ctx context.Context, _ *actor, config zyre.Config) e
 	shown := page.New(page.Options{Store: s})
 	defer shown.Close()
 	in.page = shown
-	c, err := collector.Start(ctx, collector.Config{Node: config, Sink: pageSink{s, shown, new(waitingSince)}})
+	c, err := collector.Start(ctx, collector.Config{Node: config, Sink: pageSink{s, shown, new(waitingSince)}, Duplicate: shown.Duplicate})
 	if err != nil {
 		return err
 	}

@@ -47,6 +47,7 @@ type Change struct {
 	attrs       uint32 // Text: a checksum of the attributes
 	created     int64  // see createdAt
 	received    int64  // see zrelog.Record.Received
+	seq         uint64 // see zrelog.Record.Seq
 }
 
 // createdAt returns when the record was created, which does not depend on how late it arrived.
@@ -69,7 +70,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		at = r.Time
 	}
 	c = Change{
-		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
+		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text, seq: r.Seq,
 		Lost: whole(r.Attrs[zrelog.AttrLost]), received: r.Received, created: goodbye.Created(r), isBackdated: goodbye.IsBackdated(r),
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)

@@ -114,7 +114,7 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 			old = Connected // It came and left between two calls of judge.
 			n.connectedAt = n.first
 		}
-		if old == Connected && n.since-n.connectedAt < int64(shortLivedLimit) {
+		if old == Connected && n.since-n.connectedAt < int64(shortLivedLimit) && !n.predatesLog {
 			s.markShortLived(n)
 			return
 		}
@@ -197,7 +197,7 @@ func (n *node) markExited() {
 
 // addNode adds a row about n, or adds n to the row of other nodes with the same change.
 func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
-	found := kind == Came && n.partial
+	found := kind == Came && (n.partial || n.predatesLog)
 	for i := len(s.rows) - 1; i >= 0 && i >= len(s.rows)-10; i-- {
 		row := s.rows[i]
 		isAlike := row.Kind == kind && !row.over && row.found == found && row.exited == n.hasExited

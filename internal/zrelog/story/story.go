@@ -104,6 +104,8 @@ type node struct {
 	leaf           bool
 	wasEntered     bool // a peer has reported its Enter
 	partial        bool // it has peers whose Enter is not in the log
+	predatesLog    bool // it was connected before the first change about it
+	hasRecalled    bool // see recall
 	reportsEnters  bool // its log has the level Info
 	reportsGroups  bool // its own reports of its groups are complete, so those of its peers are ignored
 	status         Change
@@ -167,6 +169,7 @@ type Story struct {
 	started   int64 // the last start of the collector after a pause
 
 	endings    endings
+	replays    *Replays      // see UseReplays; may be nil
 	retired    memory[int64] // the lostAt of nodes that were forgotten
 	lastRow    int64         // the ID of the latest row
 	dropped    func(*Row)    // see OnDrop; may be nil
@@ -227,6 +230,10 @@ func (s *Story) Add(c *Change) {
 		n.status = *c
 		n.status.At = s.timeOf(c)
 		n.checkPeers()
+		if n.partial && !n.hasRecalled { // Its duplicates may have arrived after the Story had heard of it.
+			s.recall(n, c)
+			n.checkPeers()
+		}
 		s.vouch(n)
 	case zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Heard:
 		s.see(n, about, c)
@@ -267,6 +274,7 @@ func (s *Story) hearFrom(n *node, c *Change) {
 		}
 		n.run = c.Run
 		n.member = "" // Another key may have the ID.
+		s.recall(n, c)
 	}
 	n.member = cmp.Or(c.Member, n.member)
 	if !n.reports {
@@ -309,22 +317,10 @@ func (s *Story) see(n, peer *node, c *Change) {
 	v := view{at: s.timeOf(c), state: Connected}
 	switch c.Event {
 	case zrelog.Enter:
-		if peer.endpoint == "" || !strings.HasPrefix(c.Endpoint, "tcp://[") {
-			peer.endpoint = c.Endpoint // an IPv4 address if a node sees one, so that it does not depend on the reporter
-		}
-		if c.Text != "" {
-			peer.name = c.Text
-		}
-		peer.member = cmp.Or(c.PeerMember, peer.member)
+		n.describe(peer, c)
 		if peer.state != Connected {
 			peer.first = s.now
 		}
-		if c.Collector {
-			peer.markCollector()
-		}
-		peer.leaf = c.PeerLeaf
-		n.leaf = c.Leaf
-		n.reportsEnters = true
 		peer.wasEntered = true
 		if n.sees[peer].state == Left || c.createdAt() > s.endings.of(peer.id).created {
 			s.endings.remove(peer.id)
@@ -364,6 +360,23 @@ func (s *Story) see(n, peer *node, c *Change) {
 		row.Last = s.now
 	}
 	s.dirty = true
+}
+
+// describe applies what an Enter that n has reported says about both nodes.
+func (n *node) describe(peer *node, c *Change) {
+	if peer.endpoint == "" || !strings.HasPrefix(c.Endpoint, "tcp://[") {
+		peer.endpoint = c.Endpoint // an IPv4 address if a node sees one, so that it does not depend on the reporter
+	}
+	if c.Text != "" {
+		peer.name = c.Text
+	}
+	peer.member = cmp.Or(c.PeerMember, peer.member)
+	if c.Collector {
+		peer.markCollector()
+	}
+	peer.leaf = c.PeerLeaf
+	n.leaf = c.Leaf
+	n.reportsEnters = true
 }
 
 // MarkCollector records that a node is a collector. A Story also learns this from the peers of the

@@ -122,7 +122,8 @@ type treeCheck struct {
 
 func (t *treeCheck) run(ctx context.Context, source *sourceReading) (err error) {
 	// This comes first, so that a receiver that declines hears no name.
-	if t.isSource, err = t.ask.IsSource(ctx, t.tree.identityFor(t.job.node)); err != nil {
+	t.isSource, err = t.ask.IsSource(ctx, t.tree.identityFor(t.job.node))
+	if err != nil {
 		return err
 	}
 	if t.isSource {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -100,7 +100,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		kept = nil // as above
 	}
 	kept = append(kept, b.consumed(ctx)...)
-	slices.SortFunc(kept, func(a, b filemq.Entry) int { return comparePath(a, b.Path) })
+	order.Sort(kept, func(a, b filemq.Entry) int { return comparePath(a, b.Path) })
 	st.Entries = b.hideContested(kept, arriving)
 	return st, err
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures the CPU time, at both ends together, that a run needs for an unchanged tree: rsync -a --delete,
 # zyre track --once with --mirror and with --archive, and zyre publish --mirror --expect to a running receiver.
+# It also measures publish --mirror --check, beside rsync -anc and sha256sum on both trees.
 # The tree has files of 1 KiB, ten in each directory, four levels deep. The programs take turns.
 #   interop/bench-mirror.sh [ROUNDS [FILES...]]      5 rounds of 15000 and 150000 files by default
 # The files are in a directory under TMPDIR, by default /var/tmp. ZYRE is the program to measure; if it is
@@ -30,7 +31,7 @@ timed() {
 	before=$(receiver_ticks)
 	/usr/bin/time -o usage -f '%U %S %M' "${@:2}" >output 2>&1 || { tail output >&2 && exit 1; }
 	awk -v label="$1" -v ticks=$(($(receiver_ticks) - before)) -v hertz="$(getconf CLK_TCK)" \
-		'{ printf "%s %.2f %.0f\n", label, $1 + $2 + (label == "publish") * ticks / hertz, $3 * 1024 / 1e6 }' usage
+		'{ printf "%s %.2f %.0f\n", label, $1 + $2 + (label == "publish" || label == "check") * ticks / hertz, $3 * 1024 / 1e6 }' usage
 }
 
 run_all() {
@@ -39,6 +40,9 @@ run_all() {
 	((count <= 100000)) || return 0 # the limit of one publish
 	timed archive "$zyre" track rsync/src archive --archive --once
 	timed publish "$zyre" publish tree --mirror --expect nas --cluster bench-mirror
+	timed check "$zyre" publish tree --mirror --check --expect nas --cluster bench-mirror
+	timed rsync_checksum rsync -anc --delete tree/ inbox/tree/
+	timed sha256sum find tree inbox/tree -type f -exec sha256sum {} +
 }
 
 measure() (

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
@@ -177,7 +178,7 @@ func (s *Store) Snapshot(context.Context) (filemq.State, error) {
 	for _, f := range s.files {
 		st.Entries = append(st.Entries, f.entry)
 	}
-	slices.SortFunc(st.Entries, func(a, b filemq.Entry) int { return cmp.Compare(a.Path, b.Path) })
+	order.Sort(st.Entries, func(a, b filemq.Entry) int { return cmp.Compare(a.Path, b.Path) })
 	return st, nil
 }
 

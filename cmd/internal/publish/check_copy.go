@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -19,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -102,7 +102,7 @@ func (p *Job) checkTrees(ctx context.Context, ask rollout.Comparer, source *sour
 			}
 		}
 	}
-	slices.SortFunc(c.differences, func(a, b difference) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
+	order.Sort(c.differences, func(a, b difference) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"golang.org/x/text/unicode/norm"
@@ -41,7 +42,7 @@ func (m *mirrorRun) originals(tree *mirrorTree, published map[string]string, isL
 			add(f.name, f.sha256)
 		}
 	}
-	slices.SortFunc(all, func(a, b mirror.Original) int { return strings.Compare(a.Name, b.Name) })
+	order.Sort(all, func(a, b mirror.Original) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

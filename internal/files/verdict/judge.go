@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // View.ConnectTime extends each of these times.
@@ -146,6 +148,6 @@ func (t *Table) Finish(promised []Name) (lost []Name) {
 		}
 	}
 	t.forgotten = 0
-	slices.SortFunc(lost, Name.compare)
+	order.Sort(lost, Name.compare)
 	return lost
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -89,7 +90,7 @@ func (t *Table) Summarize(now time.Time, w *Wait) Verdict {
 	v.Unreached = t.unreached(w)
 	v.IsRejected = !slices.ContainsFunc(v.Unreached, func(n Name) bool { return !isRejected[n.Name] })
 	t.addAbsent(now, w, &v)
-	slices.SortFunc(v.Shortfalls, func(a, b Shortfall) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.ID.Compare(b.ID)) })
+	order.Sort(v.Shortfalls, func(a, b Shortfall) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.ID.Compare(b.ID)) })
 	idle := min(now.Sub(w.Began), now.Sub(t.lastProgress), now.Sub(t.mesh.lastInvitation(w)))
 	v.IsFinal = v.IsSettled && (len(v.Unreached) == 0 || idle >= w.Patience)
 	return v
@@ -120,7 +121,7 @@ func (t *Table) unreached(w *Wait) (names []Name) {
 			isReached[f.name.Name] = true
 		}
 	}
-	slices.SortFunc(names, Name.compare)
+	order.Sort(names, Name.compare)
 	return slices.DeleteFunc(names, func(n Name) bool { return isReached[n.Name] })
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -158,7 +159,7 @@ func (e *Engine) pendingNames(now mono.Time) []Name {
 	for _, name := range n.unsaved { // in any order
 		changes = append(changes, name)
 	}
-	slices.SortFunc(changes, func(a, b Name) int { return cmp.Compare(a.Name, b.Name) })
+	order.Sort(changes, func(a, b Name) int { return cmp.Compare(a.Name, b.Name) })
 	return changes
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -127,7 +128,7 @@ func (r *receipts) pending() []Receipt {
 	for _, receipt := range r.unsaved { // in any order
 		all = append(all, receipt)
 	}
-	slices.SortFunc(all, func(a, b Receipt) int { return cmp.Compare(a.Used, b.Used) })
+	order.Sort(all, func(a, b Receipt) int { return cmp.Compare(a.Used, b.Used) })
 	return all
 }
 

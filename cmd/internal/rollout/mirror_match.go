@@ -23,7 +23,7 @@ const (
 // packOriginals returns the first few originals as lines of JSON, compressed with gzip, and their number.
 func packOriginals(originals []mirror.Original) (packed []byte, n int) {
 	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
+	w, _ := gzip.NewWriterLevel(&out, gzip.BestSpeed) // The level is valid. Most of the text is digests.
 	for size := 0; n < min(len(originals), maxOriginals) && size < maxOriginalsSize/2; n++ {
 		written, _ := w.Write(append(Encode(originals[n]), '\n')) // Writing to a buffer cannot fail.
 		size += written

@@ -11,6 +11,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"sync"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -98,6 +99,10 @@ func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
+const readSize = 128 << 10
+
+var readBuffers = sync.Pool{New: func() any { return new([readSize]byte) }}
+
 // ReadDigest is a Digester that reads the file.
 func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, error) {
 	f, err := s.Open(name)
@@ -111,7 +116,9 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, 
 	defer f.Close() // it was only read
 	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
 	sum := sha256.New()
-	_, err = io.Copy(sum, f)
+	buffer := readBuffers.Get().(*[readSize]byte)
+	defer readBuffers.Put(buffer)
+	_, err = io.CopyBuffer(sum, struct{ io.Reader }{f}, buffer[:]) // File.WriteTo would allocate its own buffer.
 	return engine.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
 }
 

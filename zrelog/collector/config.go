@@ -46,7 +46,7 @@ type Config struct {
 	Sink Sink
 	// Duplicate, if not nil, is called with each record that is discarded because it was stored before, as happens
 	// when nodes resend their buffers. It must not block, call the Collector, or retain r.
-	Duplicate func(r *zrelog.Record)
+	Duplicate func(r zrelog.Record)
 	// Level is the least severe level to collect. If zero, all levels are collected. Setting it disables
 	// gap detection.
 	Level zrelog.Level

@@ -107,7 +107,7 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 		case !fresh:
 			c.counts.duplicates.Add(1)
 			if c.cfg.Duplicate != nil {
-				c.cfg.Duplicate(r)
+				c.cfg.Duplicate(*r)
 			}
 			continue
 		case missing > 0:

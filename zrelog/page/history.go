@@ -59,8 +59,8 @@ func (h *history) stored(records []zrelog.Record) {
 }
 
 // Duplicate passes the page a record that the collector has discarded because it was stored before; use it as
-// collector.Config.Duplicate. The page then knows the connections that began before a rotated log. It does not retain r.
-func (p *Page) Duplicate(r *zrelog.Record) { p.history.replays.AddDuplicate(r) }
+// collector.Config.Duplicate. The page then knows the connections that began before a rotated log.
+func (p *Page) Duplicate(r zrelog.Record) { p.history.replays.AddDuplicate(&r) }
 
 // SetCollector sets the ID of the collector's own node, so that the page can label it.
 func (p *Page) SetCollector(id zre.ID) { p.history.self.Store(id) }

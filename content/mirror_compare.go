@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
@@ -73,8 +72,7 @@ func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) 
 	for i, o := range originals {
 		findings[i] = mirror.Undisclosed
 		name := path.Join(t.top, o.Name)
-		isValid := (o.Name == "." || engine.CheckName(o.Name) == nil) && engine.CheckName(name) == nil
-		if !isValid || isNamed[name] || t.rights.refusal(name) != nil {
+		if !isValidOriginal(t.top, &o) || isNamed[name] || t.rights.refusal(name) != nil {
 			continue
 		}
 		isNamed[name] = true

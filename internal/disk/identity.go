@@ -9,7 +9,7 @@ import (
 
 // Identity returns a digest that two processes get only for the very same directory, or "" if there is none. Cloned
 // machines have the same names, paths and inodes, so on Linux it depends on the running kernel instead. That also
-// covers containers and bind mounts. claimant is the key of whoever presents it, so that nobody else can.
+// covers containers and bind mounts. claimant is the sender's key, so that no other sender can replay the digest.
 func Identity(dir, claimant string) string {
 	info, err := os.Stat(dir)
 	if err != nil {

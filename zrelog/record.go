@@ -15,6 +15,9 @@ type Record struct {
 	// Received is the time of arrival on the collector's clock, in Unix nanoseconds. It is not part of
 	// the message.
 	Received int64
+	// KeepsTime makes a store file the record under Time, even if that is more than a day before Received. A collector
+	// sets it for the lines of "log write --original-time". It is not part of the message.
+	KeepsTime bool
 
 	// Node is the reporting node. It is zero if only a hash of the ID is known, because the
 	// record arrived as a LOG message.

@@ -7,10 +7,12 @@ import (
 
 // All iterates over all records that match f, fetching them page by page. If f.Limit is not zero,
 // it limits the total and may exceed MaxLimit. Records appended during the iteration are included
-// if they sort after the current position. The iteration stops after an error.
+// if they sort after the current position. The iteration stops after an error. If it has skipped damaged
+// records, it yields all others first, and then a DamageError.
 func All(ctx context.Context, s Store, f Filter) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		left := f.Limit
+		var damaged DamageError
 		for {
 			f.Limit = MaxLimit
 			if left > 0 {
@@ -26,10 +28,16 @@ func All(ctx context.Context, s Store, f Filter) iter.Seq2[Entry, error] {
 					return
 				}
 			}
-			if left -= len(page.Entries); !page.More || left == 0 {
-				return
+			damaged.Add(page.Damaged)
+			isAtLimit := left > 0 && len(page.Entries) == left
+			if !page.More || isAtLimit {
+				break
 			}
-			f.After = page.Entries[len(page.Entries)-1].Place
+			left -= len(page.Entries)
+			f.After = page.Next()
+		}
+		if len(damaged) > 0 {
+			yield(Entry{}, damaged)
 		}
 	}
 }

@@ -14,7 +14,7 @@ const MaxSkew = 24 * time.Hour
 // records from a node with a wrong clock from being pruned immediately, or from staying the newest
 // forever.
 func Filed(r *zrelog.Record) int64 {
-	if r.Received == 0 {
+	if r.Received == 0 || r.KeepsTime {
 		return r.Time
 	}
 	if skew := r.Time - r.Received; r.Time <= 0 || skew > int64(MaxSkew) || skew < -int64(MaxSkew) {

@@ -13,7 +13,7 @@ const (
 	// DefaultLimit applies if Filter.Limit is zero. MaxLimit is the maximum.
 	DefaultLimit = 100
 	MaxLimit     = 10_000
-	// MaxChoices is the maximum number of nodes, peers, groups or events.
+	// MaxChoices is the maximum number of nodes, peers, groups, events or exclusions.
 	MaxChoices = 256
 	// MaxTerms is the maximum number of words in Filter.Text.
 	MaxTerms = 32
@@ -44,6 +44,8 @@ type Filter struct {
 	// they are adjacent and in order. They match key=value only if the words are in that key's value,
 	// in an attribute or in logfmt or JSON inside a text.
 	Text string
+	// Not makes the SQLite and PostgreSQL stores leave out the records that any of these searches would find as Text.
+	Not []string
 
 	// Oldest sorts the oldest records first, instead of the newest. Records in the same microsecond
 	// have an arbitrary but stable order.
@@ -52,13 +54,16 @@ type Filter struct {
 	Limit int
 	// After starts the page after this cursor, in the selected order.
 	After Cursor
+	// Timeout, unless it is zero, lets the SQLite and PostgreSQL stores interrupt a search after about this long, and
+	// return what they have found. See Page.Stop.
+	Timeout time.Duration
 }
 
 // Check validates f, for use by Store implementations. The error matches ErrFilter.
 func (f *Filter) Check() error {
 	for name, n := range map[string]int{
 		"nodes": len(f.Nodes) + len(f.NodeNames), "peers": len(f.Peers) + len(f.PeerNames),
-		"groups": len(f.Groups), "events": len(f.Events),
+		"groups": len(f.Groups), "events": len(f.Events), "exclusions": len(f.Not),
 	} {
 		if n > MaxChoices {
 			return fmt.Errorf("%w: %d %s, but the limit is %d", ErrFilter, n, name, MaxChoices)
@@ -70,12 +75,21 @@ func (f *Filter) Check() error {
 	if !f.Since.IsZero() && !f.Until.IsZero() && f.Until.Before(f.Since) {
 		return fmt.Errorf("%w: the end time (%s) is before the start time (%s)", ErrFilter, f.Until.Format(time.RFC3339), f.Since.Format(time.RFC3339))
 	}
-	if len(f.Text) > zrelog.MaxText {
-		return fmt.Errorf("%w: %d bytes of text, but the limit is %d", ErrFilter, len(f.Text), zrelog.MaxText)
+	for _, search := range append([]string{f.Text}, f.Not...) {
+		if err := checkSearch(search); err != nil {
+			return err
+		}
 	}
-	switch terms := Terms(f.Text); {
-	case f.Text != "" && len(terms) == 0:
-		return fmt.Errorf("%w: %.40q contains no words: only letters and digits can be searched for", ErrFilter, f.Text)
+	return nil
+}
+
+func checkSearch(text string) error {
+	if len(text) > zrelog.MaxText {
+		return fmt.Errorf("%w: %d bytes of text, but the limit is %d", ErrFilter, len(text), zrelog.MaxText)
+	}
+	switch terms := Terms(text); {
+	case text != "" && len(terms) == 0:
+		return fmt.Errorf("%w: %.40q contains no words: only letters and digits can be searched for", ErrFilter, text)
 	case len(terms) > MaxTerms:
 		return fmt.Errorf("%w: %d words, but the limit is %d", ErrFilter, len(terms), MaxTerms)
 	}

@@ -44,14 +44,6 @@ type Store interface {
 	Close() error
 }
 
-// Page is the result of Query.
-type Page struct {
-	Entries []Entry
-	// More is true if there are more matching records. To get the next page, set Filter.After to the
-	// Place of the last entry.
-	More bool
-}
-
 // Entry is a record and its position in the store.
 type Entry struct {
 	Place Cursor

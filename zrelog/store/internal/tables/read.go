@@ -19,11 +19,17 @@ func ScanEntry(db Reader, row Row, e *store.Entry, place ...any) (err error) {
 		return err
 	}
 	e.Seq = uint64(seq)
-	e.Cut = flags&flagCut != 0
-	e.Replayed = flags&flagReplayed != 0
+	SetFlags(&e.Record, flags)
 	e.Group = string(group)
 	e.Attrs, err = store.ParseAttrs(attrs)
 	return err
+}
+
+// SetFlags sets the fields of r that are stored in the column flags.
+func SetFlags(r *zrelog.Record, flags int64) {
+	r.Cut = flags&FlagCut != 0
+	r.Replayed = flags&FlagReplayed != 0
+	r.KeepsTime = flags&FlagKeepsTime != 0
 }
 
 // Groups returns the row IDs of the named groups, falling back to store.SameWords if a name has no

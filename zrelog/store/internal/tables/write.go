@@ -14,7 +14,11 @@ import (
 const MaxCached = 1 << 16
 
 // The bits of the column flags.
-const flagCut, flagReplayed = 1, 2
+const (
+	FlagCut       = 1
+	FlagReplayed  = 2
+	FlagKeepsTime = 4
+)
 
 // A Node is a row of the table nodes.
 type Node struct {
@@ -90,10 +94,13 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 		}
 	}
 	if r.Cut {
-		c.Flags |= flagCut
+		c.Flags |= FlagCut
 	}
 	if r.Replayed {
-		c.Flags |= flagReplayed
+		c.Flags |= FlagReplayed
+	}
+	if r.KeepsTime {
+		c.Flags |= FlagKeepsTime
 	}
 	if len(r.Attrs) > 0 {
 		c.Attrs = new(string(store.AppendAttrs(nil, r.Attrs)))

@@ -1,0 +1,73 @@
+package store
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Page is the result of Query.
+type Page struct {
+	Entries []Entry
+	// More is true if there are more matching records, or if Stop is set. To get the next page, set Filter.After to
+	// the result of Next.
+	More bool
+	// Stop is nil unless Filter.Timeout has interrupted the search. The page may then be short or empty.
+	Stop *Stop
+	// Damaged lists the records that cannot be read, and might have belonged on this page.
+	Damaged []Damage
+}
+
+// Stop is how far an interrupted search has looked. It is always beyond Filter.After.
+type Stop struct {
+	Place Cursor
+	Time  time.Time // the filing time at Place
+}
+
+// Next returns the cursor after which the next page starts. It may only be called if p.More is true.
+func (p *Page) Next() Cursor {
+	if p.Stop != nil {
+		return p.Stop.Place
+	}
+	return p.Entries[len(p.Entries)-1].Place
+}
+
+// Damage describes records that were stored together and cannot be read.
+type Damage struct {
+	From, To time.Time // the first and the last filing time, in UTC
+	Records  int64     // 0 if even their number is unknown
+}
+
+// DamageError lists the damaged records that a reader has skipped. It matches ErrCorrupt.
+type DamageError []Damage
+
+// Add adds the damage of a page, which earlier pages may have reported too.
+func (e *DamageError) Add(damaged []Damage) {
+	for _, d := range damaged {
+		if !slices.Contains(*e, d) {
+			*e = append(*e, d)
+		}
+	}
+}
+
+func (e DamageError) Error() string {
+	var all Damage
+	for i, d := range e {
+		if i == 0 || d.From.Before(all.From) {
+			all.From = d.From
+		}
+		if d.To.After(all.To) {
+			all.To = d.To
+		}
+		all.Records += d.Records
+	}
+	count := fmt.Sprint(all.Records, " records")
+	if slices.ContainsFunc(e, func(d Damage) bool { return d.Records == 0 }) {
+		count = "some records"
+	}
+	return fmt.Sprintf("%v: %s between %s and %s cannot be read, and were skipped", ErrCorrupt, count,
+		all.From.Format(time.RFC3339), all.To.Format(time.RFC3339))
+}
+
+// Unwrap returns ErrCorrupt.
+func (DamageError) Unwrap() error { return ErrCorrupt }

@@ -15,9 +15,8 @@ type Record struct {
 	// Received is the time of arrival on the collector's clock, in Unix nanoseconds. It is not part of
 	// the message.
 	Received int64
-	// KeepsTime makes a store file the record under Time, even if that is more than a day before Received. A collector
-	// sets it for the lines of "log write --original-time". It is not part of the message.
-	KeepsTime bool
+	// Filing selects the time under which a store files the record. The collector has the last word on it.
+	Filing Filing
 
 	// Node is the reporting node. It is zero if only a hash of the ID is known, because the
 	// record arrived as a LOG message.
@@ -51,6 +50,16 @@ type Record struct {
 	// Cut is true if the reporter truncated Text or Attrs.
 	Cut bool
 }
+
+// Filing is a rule for the time by which a store sorts, finds and deletes a record.
+type Filing uint8
+
+// The values of Record.Filing.
+const (
+	FileByClock   Filing = iota // Time if it is within a day of Received, and otherwise Received
+	FileByTime                  // Time, for a late line of "zyre log write --original-time"
+	FileByArrival               // Received, for a line that would otherwise be deleted immediately
+)
 
 // The keys in Record.Attrs for node events.
 const (

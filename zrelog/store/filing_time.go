@@ -14,8 +14,11 @@ const MaxSkew = 24 * time.Hour
 // records from a node with a wrong clock from being pruned immediately, or from staying the newest
 // forever.
 func Filed(r *zrelog.Record) int64 {
-	if r.Received == 0 || r.KeepsTime {
+	if r.Received == 0 || r.Filing == zrelog.FileByTime {
 		return r.Time
+	}
+	if r.Filing == zrelog.FileByArrival {
+		return r.Received
 	}
 	if skew := r.Time - r.Received; r.Time <= 0 || skew > int64(MaxSkew) || skew < -int64(MaxSkew) {
 		return r.Received

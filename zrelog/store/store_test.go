@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -99,6 +100,8 @@ func TestFiled(t *testing.T) {
 			t.Errorf("%+v: %d", c, got)
 		}
 	}
+	check.Equal(t, "by time", store.Filed(&zrelog.Record{Time: now, Received: now + 2*day, Filing: zrelog.FileByTime}), now)
+	check.Equal(t, "by arrival", store.Filed(&zrelog.Record{Time: now, Received: now + 5, Filing: zrelog.FileByArrival}), now+5)
 }
 
 func TestCursorAsText(t *testing.T) {

@@ -29,7 +29,7 @@ func ScanEntry(db Reader, row Row, e *store.Entry, place ...any) (err error) {
 func SetFlags(r *zrelog.Record, flags int64) {
 	r.Cut = flags&FlagCut != 0
 	r.Replayed = flags&FlagReplayed != 0
-	r.KeepsTime = flags&FlagKeepsTime != 0
+	r.Filing = zrelog.Filing(flags & (FlagByTime | FlagByArrival) / FlagByTime)
 }
 
 // Groups returns the row IDs of the named groups, falling back to store.SameWords if a name has no

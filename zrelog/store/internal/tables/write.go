@@ -13,11 +13,12 @@ import (
 // MaxCached is how many entries a cache may have before it is emptied.
 const MaxCached = 1 << 16
 
-// The bits of the column flags.
+// The bits of the column flags. The last two contain a zrelog.Filing.
 const (
 	FlagCut       = 1
 	FlagReplayed  = 2
-	FlagKeepsTime = 4
+	FlagByTime    = 4
+	FlagByArrival = 8
 )
 
 // A Node is a row of the table nodes.
@@ -99,9 +100,7 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 	if r.Replayed {
 		c.Flags |= FlagReplayed
 	}
-	if r.KeepsTime {
-		c.Flags |= FlagKeepsTime
-	}
+	c.Flags |= int16(r.Filing) * FlagByTime
 	if len(r.Attrs) > 0 {
 		c.Attrs = new(string(store.AppendAttrs(nil, r.Attrs)))
 	}

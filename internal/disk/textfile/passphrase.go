@@ -4,7 +4,6 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -41,7 +40,7 @@ func decodePassphrase(raw string) (text string, legacy, ok bool) {
 			return text, false, true
 		}
 	}
-	text, _ = charmap.Windows1252.NewDecoder().String(raw) // it replaces undefined bytes, and cannot fail
+	text = DecodeWindows1252([]byte(raw))
 	ok = !strings.ContainsFunc(text, isBinary)
 	return text, ok, ok
 }

@@ -64,7 +64,7 @@ var pureImports = []string{
 	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
 	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
 	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
-	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/encoding/charmap", "golang.org/x/text/unicode/norm",
+	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/unicode/norm",
 	"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform",
 	"golang.org/x/crypto/argon2", "golang.org/x/crypto/blake2b", "golang.org/x/crypto/nacl/secretbox", "golang.org/x/crypto/poly1305",
 	"golang.org/x/crypto/salsa20/salsa",

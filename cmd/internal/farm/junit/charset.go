@@ -8,10 +8,10 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -46,27 +46,32 @@ func (r *reader) repair(raw []byte) string {
 // because PowerShell converts files without changing that.
 func (r *reader) toUTF8(raw []byte) []byte {
 	replacement := []byte(string(utf8.RuneError))
-	text, _, _ := transform.Bytes(unicode.BOMOverride(r.declared(raw).NewDecoder()), raw) // Decoders replace instead of failing.
-	text = bytes.ToValidUTF8(text, replacement)                                           // BOMOverride does not check what follows the mark of UTF-8.
+	text := bytes.ToValidUTF8(r.decode(raw), replacement) // BOMOverride does not check what follows the mark of UTF-8.
 	if bytes.Count(text, replacement) > bytes.Count(raw, replacement) {
 		r.warn("it contains bytes that are invalid in its encoding, which are replaced")
 	}
 	return text
 }
 
-// declared returns the encoding in the XML declaration at the start of a file, or else UTF-8.
-func (r *reader) declared(raw []byte) encoding.Encoding {
-	match := declaredEncoding.FindSubmatch(declaration.Find(raw))
-	if match == nil {
-		return unicode.UTF8
+// decode converts a file from the encoding in the XML declaration at its start, or else from UTF-8.
+func (r *reader) decode(raw []byte) []byte {
+	name := "utf-8"
+	if match := declaredEncoding.FindSubmatch(declaration.Find(raw)); match != nil {
+		name = strings.ToLower(string(match[1]))
 	}
-	name := strings.ToLower(string(match[1]))
+	if slices.Contains([]string{"iso-8859-1", "latin-1", "latin1", "windows-1252", "cp1252"}, name) {
+		return []byte(textfile.DecodeWindows1252(raw)) // The printable characters of Latin-1 are a subset.
+	}
+	text, _, _ := transform.Bytes(unicode.BOMOverride(r.charset(name).NewDecoder()), raw) // Decoders replace instead of failing.
+	return text
+}
+
+// charset returns the encoding with a lower-case name, or else UTF-8.
+func (r *reader) charset(name string) encoding.Encoding {
 	switch {
 	// A declaration with one byte for each character cannot be UTF-16 or UTF-32, although .NET writes such files.
 	case strings.HasPrefix(name, "utf"), name == "us-ascii", name == "ascii":
 		return unicode.UTF8
-	case slices.Contains([]string{"iso-8859-1", "latin-1", "latin1", "windows-1252", "cp1252"}, name):
-		return charmap.Windows1252 // The printable characters of Latin-1 are a subset.
 	case r.charsets == nil:
 		r.warn(`its encoding "%s" is read as UTF-8: use the full zyre program to decode it`, name)
 		return unicode.UTF8

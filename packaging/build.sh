@@ -90,9 +90,7 @@ for target in "${targets[@]}"; do
 		install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
 	fi
 	if [[ $GOARCH == mips* ]]; then # Routers have little flash, so they get only the smallest build.
-		# The commands have no hot paths, and the two packages spend their time in system calls, so inlining there only takes space.
-		GOFLAGS="$GOFLAGS -tags=noswim -gcflags=./cmd/...=-l -gcflags=./content=-l -gcflags=./filemq/dirstore=-l" \
-			archive zyre-device "zyre-device_$suffix"
+		GOFLAGS="$GOFLAGS $(packaging/mips-flags.sh)" archive zyre-device "zyre-device_$suffix"
 		continue
 	fi
 	name=zyre_$suffix

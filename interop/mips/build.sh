@@ -9,9 +9,8 @@ cd "$(dirname "$0")/../.."
 max_bytes=20500000
 max_compressed=4750000
 
-CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \
-	go build -trimpath -tags noswim -gcflags=./cmd/...=-l -gcflags=./content=-l -gcflags=./filemq/dirstore=-l \
-	-ldflags='-s -w' -o "$program" ./cmd/zyre-device
+CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat GOFLAGS="${GOFLAGS:-} $(packaging/mips-flags.sh)" \
+	go build -trimpath -ldflags='-s -w' -o "$program" ./cmd/zyre-device
 [[ $arch == mipsle ]] || exit 0
 
 bytes=$(wc -c <"$program")

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // A download in pieces continues after its publisher has left, so it could overwrite a version that was
@@ -51,7 +52,7 @@ func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq
 		i, isThere := slices.BinarySearchFunc(entries, path, comparePath)
 		switch {
 		case !isThere:
-			entries = slices.Insert(entries, i, filemq.Entry{Path: path})
+			entries = order.Insert(entries, i, filemq.Entry{Path: path})
 		case entries[i].SHA256 != next:
 			entries[i] = filemq.Entry{Path: path}
 		}

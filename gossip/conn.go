@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // conn is one connection: to a hub, or from a leaf.
@@ -56,7 +57,7 @@ func (e *Engine) subscribe(now mono.Time, ln *conn, fx *Effects) {
 		ln.open = true
 		ln.since = now
 		i, _ := slices.BinarySearchFunc(e.subscribers, ln.link, compareConn)
-		e.subscribers = slices.Insert(e.subscribers, i, ln)
+		e.subscribers = order.Insert(e.subscribers, i, ln)
 	}
 	ln.hello = now
 	if e.own != "" {

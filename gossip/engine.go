@@ -185,6 +185,8 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 
 // note adds a note unless the last one is the same: a batch may have the same mistake a
 // thousand times.
+//
+//go:noinline // saves space
 func (e *Engine) note(text, info string, fx *Effects) {
 	if n := len(fx.Notes); n > 0 && fx.Notes[n-1].Text == text {
 		return

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -79,7 +80,7 @@ func (t *table) get(key string) *tuple { return t.byKey[key] }
 
 func (t *table) add(u *tuple) {
 	i, _ := slices.BinarySearchFunc(t.sorted, u.key, compareTuple)
-	t.sorted = slices.Insert(t.sorted, i, u)
+	t.sorted = order.Insert(t.sorted, i, u)
 	t.byKey[u.key] = u
 }
 

@@ -33,6 +33,8 @@ func (e *Engine) updateVisibility(now mono.Time, t *tuple, from *conn, fx *Effec
 }
 
 // emitFind passes a hint to the node.
+//
+//go:noinline // saves space
 func (e *Engine) emitFind(t *tuple, gone bool, fx *Effects) {
 	if t.isHint {
 		fx.Finds = append(fx.Finds, Find{Hint: t.hint, Gone: gone, Observed: t.observed.endpoint})

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // Limits of Subscriptions.
@@ -48,7 +50,7 @@ func (s *Subscriptions) Take(frames [][]byte) (changed bool, err error) {
 		if len(s.prefixes) == MaxSubscriptions {
 			return false, tooLarge("subscription count", MaxSubscriptions+1, MaxSubscriptions)
 		}
-		s.prefixes = slices.Insert(s.prefixes, i, subscribed{prefix: bytes.Clone(prefix), times: 1})
+		s.prefixes = order.Insert(s.prefixes, i, subscribed{prefix: bytes.Clone(prefix), times: 1})
 		return true, nil
 	case !found:
 		return false, nil

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -85,7 +86,7 @@ func (es *elections) getOrCreate(group string) *election {
 		el = &election{group: group, view: &es.view, nextLeaderAt: mono.Never, wave: idleWave()}
 		es.byGroup[group] = el
 		i, _ := slices.BinarySearchFunc(es.sorted, group, compareElection)
-		es.sorted = slices.Insert(es.sorted, i, el)
+		es.sorted = order.Insert(es.sorted, i, el)
 	}
 	return el
 }
@@ -121,7 +122,7 @@ func (el *election) isJoined() bool { return el.view.joined.contains(el.group) }
 // addContender adds p to the contenders.
 func (el *election) addContender(p *peer) {
 	if i, found := slices.BinarySearchFunc(el.contenders, p.id, comparePeer); !found {
-		el.contenders = slices.Insert(el.contenders, i, p)
+		el.contenders = order.Insert(el.contenders, i, p)
 	}
 }
 

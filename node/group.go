@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -16,7 +17,7 @@ type groupMembers map[string][]*peer
 func (gs groupMembers) add(name string, p *peer) {
 	members := gs[name]
 	if i, found := slices.BinarySearchFunc(members, p.id, comparePeer); !found {
-		gs[name] = slices.Insert(members, i, p)
+		gs[name] = order.Insert(members, i, p)
 	}
 }
 

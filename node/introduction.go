@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -86,11 +87,11 @@ func (x *introductionIndex) add(relay *peer, in introduction, fitsBudget bool) b
 	case len(relay.introductions()) >= x.perRelay, x.count >= maxIntroductions, !fitsBudget:
 		return false
 	default:
-		relay.extra().introductions = slices.Insert(relay.introductions(), i, in)
+		relay.extra().introductions = order.Insert(relay.introductions(), i, in)
 		x.count++
 	}
 	if i, isKnown := slices.BinarySearchFunc(x.relays, relay.id, comparePeer); !isKnown {
-		x.relays = slices.Insert(x.relays, i, relay)
+		x.relays = order.Insert(x.relays, i, relay)
 	}
 	return true
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // All leaves learn of a new or restarted node at the same moment. In a large mesh, each of them therefore
@@ -96,7 +97,7 @@ func (l *leafState) deferBeacon(now mono.Time, in *Heard, p *peer) (isDeferred b
 		// Forged beacons can fill the table. Real ones are repeated, so only some leaves react to each.
 		return dueAt.Sub(now) > l.cfg.Interval, mono.Never
 	}
-	l.deferred = slices.Insert(l.deferred, place, deferredBeacon{heard: *in, dueAt: dueAt})
+	l.deferred = order.Insert(l.deferred, place, deferredBeacon{heard: *in, dueAt: dueAt})
 	return true, dueAt
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -29,7 +30,7 @@ func (t *peerTable) get(id zre.ID) *peer {
 
 func (t *peerTable) add(p *peer) {
 	i, _ := slices.BinarySearchFunc(t.sorted, p.id, comparePeer)
-	t.sorted = slices.Insert(t.sorted, i, p)
+	t.sorted = order.Insert(t.sorted, i, p)
 	t.byID[p.id] = p
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -205,7 +206,7 @@ func (e *Engine) addToGroup(p *peer, group string, fx *Effects) bool {
 	if in || len(p.profile.groups) >= e.cfg.Limits.Groups {
 		return in
 	}
-	p.profile.groups = slices.Insert(p.profile.groups, i, group)
+	p.profile.groups = order.Insert(p.profile.groups, i, group)
 	e.members.add(group, p)
 	e.elections.memberJoined(p, group)
 	fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: group})

@@ -30,12 +30,19 @@ func ParseID(s string) (ID, error) {
 // String returns the ID as 32 upper-case hex digits, the form used in events, gossip keys, ELECT
 // and LEADER.
 func (id ID) String() string {
-	var text [2 * len(id)]byte
+	text := id.digits()
+	return string(text[:])
+}
+
+// digits is separate so that only the conversion is inlined, which often needs no allocation.
+//
+//go:noinline // saves space
+func (id ID) digits() (text [2 * len(ID{})]byte) {
 	for i, b := range id {
 		text[2*i] = upperHex[b>>4]
 		text[2*i+1] = upperHex[b&15]
 	}
-	return string(text[:])
+	return text
 }
 
 // IsZero reports whether id is unset.

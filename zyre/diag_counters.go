@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -92,7 +93,7 @@ func (s *diagCounters) beacon(now mono.Time, index int) {
 		if len(s.ifaces) == maxIfaces {
 			return
 		}
-		s.ifaces = slices.Insert(s.ifaces, i, ifaceBeacons{index: index})
+		s.ifaces = order.Insert(s.ifaces, i, ifaceBeacons{index: index})
 	}
 	s.ifaces[i].heard++
 	s.ifaces[i].last = now

@@ -200,6 +200,8 @@ func (n *Note) String() string {
 
 // note adds a note unless it repeats the last one, because a batch may contain the same error a
 // thousand times.
+//
+//go:noinline // saves space
 func (fx *Effects) note(text, info string) {
 	if n := len(fx.Notes); n > 0 && fx.Notes[n-1].Text == text {
 		return

@@ -20,6 +20,8 @@ func (d SHA1) IsZero() bool { return d == SHA1{} }
 type SHA256 [32]byte
 
 // String returns 64 lower-case hex digits.
+//
+//go:noinline // saves space
 func (d SHA256) String() string { return hex.EncodeToString(d[:]) }
 
 // IsZero reports whether the digest is not known.

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // Server is the state of one server. See the package comment.
@@ -180,7 +181,7 @@ func (s *Server) accepted(now mono.Time, in *Accepted, fx *Effects) {
 	c := &client{link: in.Link, remote: in.Remote, key: in.Key, owner: owner, lastHeard: now}
 	s.shares.clients.Add(owner, 1)
 	i, _ := slices.BinarySearchFunc(s.clients, in.Link, compareClient)
-	s.clients = slices.Insert(s.clients, i, c)
+	s.clients = order.Insert(s.clients, i, c)
 	s.wake(now.Add(s.cfg.Timeout))
 }
 

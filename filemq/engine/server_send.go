@@ -6,6 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // outgoingFile is the file that is being sent to a client.
@@ -147,7 +148,7 @@ func (c *client) addRetry(r retry) {
 	for i < len(c.retries) && c.retries[i].at <= r.at {
 		i++
 	}
-	c.retries = slices.Insert(c.retries, i, r)
+	c.retries = order.Insert(c.retries, i, r)
 }
 
 // nextFile starts the next file, or sends a deletion. It reports false if there is

@@ -105,6 +105,8 @@ func (g *Guard) OnChange(f func()) (stop func()) {
 }
 
 // Self returns the member that runs this node.
+//
+//go:noinline // saves space
 func (g *Guard) Self() Member {
 	if g == nil {
 		return Member{}

@@ -18,6 +18,8 @@ type Member struct {
 }
 
 // String returns the member's name, or a prefix of its key if it has no name.
+//
+//go:noinline // saves space
 func (m Member) String() string {
 	if m.Name != "" {
 		return m.Name

@@ -90,6 +90,7 @@ func (r *Evidence) evaluate() {
 
 func severityRank(s Severity) int { return slices.Index([]Severity{Problem, Warning, Remark}, s) }
 
+//go:noinline // saves space
 func (r *Evidence) add(s Severity, f Finding) {
 	f.Severity = s
 	r.findings = append(r.findings, f)

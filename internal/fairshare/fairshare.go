@@ -49,6 +49,8 @@ type Ledger struct {
 }
 
 // Add records that an owner takes n, or returns it if n is negative. It enforces no limit.
+//
+//go:noinline // saves space
 func (l *Ledger) Add(owner Owner, n int64) {
 	if n == 0 {
 		return

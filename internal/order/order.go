@@ -1,4 +1,4 @@
-// Package order sorts slices like package slices, but with one copy of the algorithm for all types.
+// Package order sorts slices and inserts into them like package slices, but with less code for each type.
 //
 // The compiler copies slices.SortFunc for each element type, which adds about 20 KB to the build for routers
 // every time. Use this package where a sort is rare, and package slices where its speed matters.
@@ -7,6 +7,8 @@ package order
 import "sort"
 
 // Sort is like slices.SortFunc.
+//
+//go:noinline // saves space
 func Sort[E any](s []E, compare func(a, b E) int) {
 	sort.Slice(s, func(i, j int) bool { return compare(s[i], s[j]) < 0 })
 }
@@ -25,4 +27,12 @@ func FalseFirst(a, b bool) int {
 		return -1
 	}
 	return 1
+}
+
+// Insert is like slices.Insert for one element. Its copies are much smaller.
+func Insert[E any](s []E, i int, e E) []E {
+	s = append(s, e)
+	copy(s[i+1:], s[i:])
+	s[i] = e
+	return s
 }

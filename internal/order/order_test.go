@@ -21,3 +21,15 @@ func TestSortsAgreeWithPackageSlices(t *testing.T) {
 		t.Errorf("Sort gives %v, want %v", got, want)
 	}
 }
+
+func TestInsertAgreesWithPackageSlices(t *testing.T) {
+	for _, spare := range []int{0, 1} {
+		for i := range 4 {
+			numbers := append(make([]int, 0, 3+spare), 1, 2, 3)
+			want := slices.Insert(slices.Clone(numbers), i, 9)
+			if got := Insert(numbers, i, 9); !slices.Equal(got, want) {
+				t.Errorf("Insert at %d gives %v, want %v", i, got, want)
+			}
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -109,6 +110,7 @@ const (
 	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
 
+//go:noinline // saves space
 func (e *Engine) note(id zre.ID, text, info string) {
 	e.notes = append(e.notes, Note{Peer: id, Text: text, Info: info})
 }
@@ -176,7 +178,7 @@ func (e *Engine) findPeer(id zre.ID) (index int, found bool) {
 func (e *Engine) peer(id zre.ID) *peer {
 	i, found := e.findPeer(id)
 	if !found {
-		e.peers = slices.Insert(e.peers, i, &peer{id: id, dueAt: mono.Never, graceEnd: mono.Never})
+		e.peers = order.Insert(e.peers, i, &peer{id: id, dueAt: mono.Never, graceEnd: mono.Never})
 	}
 	return e.peers[i]
 }

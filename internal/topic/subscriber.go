@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -52,7 +53,7 @@ func (e *Engine) Subscribe(filter string, s Subscriber) error {
 	e.serial++
 	u := use{s, e.serial}
 	i, isKnown := e.findFilter(filter)
-	e.filters = slices.Insert(e.filters, i, localFilter{u, filter})
+	e.filters = order.Insert(e.filters, i, localFilter{u, filter})
 	e.local.Add(filter, u)
 	e.routes.clear()
 	e.incoming.clear()

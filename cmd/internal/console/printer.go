@@ -86,6 +86,8 @@ func (b *sharedBuffer) write(p []byte) {
 func (p *Printer) Flush() error { return p.W.Flush() }
 
 // Linef prints a line of text. It does nothing in JSON mode.
+//
+//go:noinline // saves space
 func (p *Printer) Linef(format string, args ...any) {
 	if !p.JSON {
 		_, _ = fmt.Fprintf(p.W, format+"\n", args...) // Flush reports the error.

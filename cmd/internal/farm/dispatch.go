@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -280,7 +281,7 @@ func (d *dispatcher) handleRejection(a *attempt) error {
 // requeue inserts a job by its rank, so that the oldest job is always sent first.
 func (d *dispatcher) requeue(job *Job) {
 	at, _ := slices.BinarySearchFunc(d.queue, job.rank, func(j *Job, rank int) int { return j.rank - rank })
-	d.queue = slices.Insert(d.queue, at, job)
+	d.queue = order.Insert(d.queue, at, job)
 }
 
 // handleBusy backs off from a worker. If nothing else is running, the run would appear to hang, so

@@ -211,6 +211,8 @@ func (row *summaryRow) shown() (status, reason string) {
 }
 
 // raise sets the status, unless the current one takes precedence.
+//
+//go:noinline // saves space
 func (row *summaryRow) raise(status, reason string) {
 	if slices.Index(statuses, status) > slices.Index(statuses, row.Status) {
 		row.Status = status

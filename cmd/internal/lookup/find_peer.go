@@ -73,6 +73,8 @@ func NormalName(name string) string {
 }
 
 // FilterPeers returns the peers that match.
+//
+//go:noinline // saves space
 func FilterPeers(peers []zyre.Peer, match func(zyre.Peer) bool) []zyre.Peer {
 	var found []zyre.Peer
 	for _, p := range peers {

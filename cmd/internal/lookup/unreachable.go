@@ -96,6 +96,8 @@ func NoServer(node *zyre.Node, service string) string {
 }
 
 // Warn writes a warning to w, unless text is empty.
+//
+//go:noinline // saves space
 func Warn(w io.Writer, text string) {
 	if text != "" {
 		_, _ = fmt.Fprintf(w, "zyre: warning: %s\n", text)

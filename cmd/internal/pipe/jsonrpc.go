@@ -54,6 +54,7 @@ type rpcError struct {
 
 func (e *rpcError) Error() string { return e.Message }
 
+//go:noinline // saves space
 func errorf(code int, format string, args ...any) *rpcError {
 	return &rpcError{Code: code, Message: fmt.Sprintf(format, args...)}
 }

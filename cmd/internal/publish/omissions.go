@@ -76,6 +76,7 @@ type omissions struct {
 	links []skippedLink // those of outsideLink and unsentLink that a receiver may lack
 }
 
+//go:noinline // saves space
 func (l *omissions) add(why reason, path string, err error) {
 	l.paths[why] = append(l.paths[why], omission{path, err})
 }

@@ -49,6 +49,8 @@ func HasInbox(p *zyre.Peer) bool {
 }
 
 // PartOf returns the role of a peer in roll-outs, as a value of Header.
+//
+//go:noinline // saves space
 func PartOf(p *zyre.Peer) string {
 	header := p.Headers[Header]
 	if header != Undecided {

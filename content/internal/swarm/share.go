@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // Limits of a Share.
@@ -166,7 +167,7 @@ func (s *Share) Without(link uint64, who Holder) {
 	if i := s.find(who); i >= 0 {
 		list := s.excluded[link]
 		if at, found := slices.BinarySearch(list, uint32(i)); !found {
-			s.excluded[link] = slices.Insert(list, at, uint32(i))
+			s.excluded[link] = order.Insert(list, at, uint32(i))
 		}
 	}
 }

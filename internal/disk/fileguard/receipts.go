@@ -94,6 +94,8 @@ func (s *Receipts) Open(name string) (*os.File, error) {
 func (s *Receipts) Lstat(name string) (fs.FileInfo, error) { return s.finder.Lstat(name) }
 
 // Get returns the receipt of a name, or a tombstone if the name is free.
+//
+//go:noinline // saves space
 func (s *Receipts) Get(name string) Receipt {
 	r, _ := s.log.Get(name)
 	r.Name = name

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // A call that an instance has refused waits in a line for that instance and endpoint, and newer calls join the
@@ -53,7 +54,7 @@ func (s callsByAge) has(c *Call) bool {
 
 func (s *callsByAge) add(c *Call) {
 	if i, found := s.search(c); !found {
-		*s = slices.Insert(*s, i, c)
+		*s = order.Insert(*s, i, c)
 	}
 }
 

@@ -190,6 +190,8 @@ func find(lines []byte, name string) ([]byte, bool) {
 }
 
 // AppendFirst appends the first line of a message.
+//
+//go:noinline // saves space
 func AppendFirst(b []byte, magic, verb string, words ...string) []byte {
 	b = append(append(append(b, magic...), ' '), verb...)
 	for _, w := range words {

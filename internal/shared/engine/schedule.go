@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -41,7 +42,7 @@ func (s *Schedule) Joined(now mono.Time, id zre.ID) {
 		return
 	}
 	// The order is random, so that members do not all ask the same one.
-	s.members = slices.Insert(s.members, s.rng.IntN(len(s.members)+1), id)
+	s.members = order.Insert(s.members, s.rng.IntN(len(s.members)+1), id)
 	if len(s.members) == 1 {
 		s.any = now.Add(periodicSyncInterval)
 	}

@@ -3,6 +3,8 @@ package errtext
 
 // New returns an error with this text that matches all of errs for errors.Is and errors.As.
 // fmt.Errorf with several %w would repeat the text that they share.
+//
+//go:noinline // saves space
 func New(text string, errs ...error) error { return &worded{text, errs} }
 
 type worded struct {

@@ -6,6 +6,8 @@ import (
 )
 
 // Count returns a number with a noun that has a regular plural, such as "1 file" or "2 files".
+//
+//go:noinline // saves space
 func Count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun

@@ -1,6 +1,10 @@
 package preamble
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/order"
+)
 
 // windowSize is how many preambles of a sender may overtake an earlier one. They arrive on
 // separate connections, so their order is not guaranteed.
@@ -18,7 +22,7 @@ func (w *Window) Accept(counter uint64) bool {
 	if isReplay || isTooOld {
 		return false
 	}
-	w.seen = slices.Insert(w.seen, i, counter)
+	w.seen = order.Insert(w.seen, i, counter)
 	if len(w.seen) > windowSize {
 		w.seen = slices.Delete(w.seen, 0, 1)
 	}

@@ -180,6 +180,7 @@ func (m *Machine) enter(phase Phase) {
 	m.fx.Phase = phase
 }
 
+//go:noinline // saves space
 func (m *Machine) note(n Note) { m.fx.Notes = append(m.fx.Notes, n) }
 
 // Close starts closing the map. The phase Sent follows once the large values in flight and the

@@ -14,6 +14,8 @@ import (
 const maxPrefix = 512
 
 // pattern compiles expr on first use, so that other commands do not pay for it when they start.
+//
+//go:noinline // saves space
 func pattern(expr string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
 }

@@ -140,6 +140,7 @@ func (l *Ledger) lastNumbers() map[string]uint64 {
 	return last
 }
 
+//go:noinline // saves space
 func (l *Ledger) byFile() map[Slot][]LedgerEntry {
 	byFile := map[Slot][]LedgerEntry{}
 	for _, e := range l.Entries {

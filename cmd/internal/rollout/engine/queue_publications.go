@@ -33,6 +33,7 @@ func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
 	}
 }
 
+//go:noinline // saves space
 func (e *Queue) recordOf(f File) Record {
 	path := e.inbox.Path(f)
 	r := e.records[path]
@@ -40,6 +41,7 @@ func (e *Queue) recordOf(f File) Record {
 	return r
 }
 
+//go:noinline // saves space
 func (e *Queue) setRecord(r Record) {
 	if r != e.records[r.Path] {
 		e.records[r.Path] = r

@@ -120,6 +120,7 @@ func (e *Queue) Close(q *Query, connected []zre.ID) {
 // briefly for the others.
 func (e *Queue) IsServed(publisher zre.ID) bool { return e.isServed[publisher] }
 
+//go:noinline // saves space
 func (e *Queue) set(q *Query, i int, result Result) {
 	q.results[i] = result.Sanitized()
 	q.unsent[i] = true

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -13,13 +14,16 @@ import (
 // maxKeptBuffer is the size of the largest buffer that is reused for the next line.
 const maxKeptBuffer = 2 << 20
 
+// readSize is what a pipe holds on Linux, so one read empties it.
+const readSize = 64 << 10
+
 const byteOrderMark = "\ufeff"
 
 // EachLine calls see for each non-blank line until see returns false. It accepts any line endings. Input that
 // begins with a byte-order mark is converted to UTF-8, and any other is passed on as bytes. A line longer than limit
 // bytes is truncated, with isWhole set to false. see must not retain the slice.
 func EachLine(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
-	text := bufio.NewReader(Decoded(r))
+	text := bufio.NewReaderSize(Decoded(r), readSize)
 	var line []byte
 	for {
 		var err error
@@ -46,7 +50,7 @@ func readLine(text *bufio.Reader, line []byte, keep int) ([]byte, error) {
 			return line, err
 		}
 		buffered, _ := text.Peek(text.Buffered()) // Neither Peek nor Discard can fail on buffered bytes.
-		end := bytes.IndexAny(buffered, "\r\n")
+		end := indexLineEnd(buffered)
 		if end < 0 {
 			line = appendText(line, buffered, keep)
 			_, _ = text.Discard(len(buffered))
@@ -56,6 +60,22 @@ func readLine(text *bufio.Reader, line []byte, keep int) ([]byte, error) {
 		_, _ = text.Discard(end + 1)
 		return line, nil
 	}
+}
+
+// indexLineEnd returns the index of the first CR or LF, or -1. It is many times faster than bytes.IndexAny.
+func indexLineEnd(text []byte) int {
+	const window = 1 << 10 // Otherwise each line that ends with a CR would cost a search of the whole buffer.
+	for start := 0; start < len(text); start += window {
+		part := text[start:min(start+window, len(text))]
+		line, _, hasLF := bytes.Cut(part, []byte{'\n'})
+		if cr := bytes.IndexByte(line, '\r'); cr >= 0 {
+			return start + cr
+		}
+		if hasLF {
+			return start + len(line)
+		}
+	}
+	return -1
 }
 
 // appendText appends text to line, up to a length of keep bytes. It drops the byte-order marks that
@@ -69,11 +89,11 @@ func appendText(line, text []byte, keep int) []byte {
 }
 
 // Decoded decodes input according to its byte-order mark, and blocks until that is known. The decoder waits for
-// three bytes, so it is not used if the first line ends before that.
+// three bytes, so it is not used if the input begins with ASCII, or its first line ends before that.
 func Decoded(input io.Reader) io.Reader {
 	r := bufio.NewReader(input)
 	for n := 1; n < len(byteOrderMark); n++ {
-		if start, err := r.Peek(n); err != nil || bytes.ContainsAny(start, "\r\n") {
+		if start, err := r.Peek(n); err != nil || start[0] < utf8.RuneSelf || bytes.ContainsAny(start, "\r\n") {
 			return r
 		}
 	}

@@ -50,6 +50,17 @@ func TestLinesDoNotDependOnReadBoundaries(t *testing.T) {
 	}
 }
 
+func TestIndexLineEnd(t *testing.T) {
+	for _, length := range []int{0, 1023, 1024, 1025, 3000} {
+		for _, rest := range []string{"", "\n", "\r", "\nx\r", "\rx\n"} {
+			text := strings.Repeat("x", length) + rest
+			if got, want := indexLineEnd([]byte(text)), strings.IndexAny(text, "\r\n"); got != want {
+				t.Errorf("%q after %d bytes: got %d, want %d", rest, length, got, want)
+			}
+		}
+	}
+}
+
 func TestALineIsPassedOnBeforeMoreIsRead(t *testing.T) {
 	for text, want := range map[string]string{
 		"a\n": "a", "a\r": "a", "\xff\n": "\xff", "\xef\n": "\xef", "ab\n": "ab", "\ufeffa\n": "a", "\xff\xfea\x00\n\x00": "a",

@@ -67,7 +67,12 @@ func (v *Value) read(text []byte) {
 // IsText reports whether content is UTF-8 without control characters other than those that terminals
 // use.
 func IsText(content []byte) bool {
-	return utf8.Valid(content) && !bytes.ContainsFunc(content, isNeverInText)
+	for _, c := range content {
+		if c < ' ' && isNeverInText(rune(c)) {
+			return false
+		}
+	}
+	return utf8.Valid(content)
 }
 
 // isNeverInText reports whether r is a control character that not even terminals use.

@@ -152,10 +152,13 @@ func (b *Box) insert(tx *boxfile.Tx, p *posting, to zyre.ID) error {
 	if err := p.insert(tx, load, b.limits, b.numbers); err != nil || p.refusal != nil {
 		return err
 	}
+	p.marked = 0 // The transaction may be a retry.
+	if tx.IsShared {
+		return nil // Another caller could report the chain first, and the engine would take the mark for an attempt.
+	}
 	b.mu.Lock()
 	peer := b.engine.NextReceiver(p.row.Chain, box.Letter{To: to, Member: p.member, Service: p.row.Service, Size: p.draft.Size})
 	b.mu.Unlock()
-	p.marked = 0 // The transaction may be a retry.
 	if !peer.IsZero() {
 		p.marked, err = tx.MarkNext(p.row.Chain, peer)
 	}

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -44,6 +45,8 @@ type Tx struct {
 	counted bool // tally includes what other programs have written
 
 	isHeld bool // the transaction belongs to a handler, so it cannot be repeated
+	// IsShared means that the transaction has the changes of several callers.
+	IsShared bool
 
 	disk    diskSpace
 	logged  int64  // about the bytes that the changes write to the log
@@ -53,16 +56,25 @@ type Tx struct {
 
 // A change is one caller's part of a transaction.
 type change struct {
-	do    func(*Tx) error
-	taken atomic.Bool // set by the writer, or by a caller that gives up
-	done  chan error
+	do       func(*Tx) error
+	canceled <-chan struct{} // closed when the caller's context ends
+	taken    atomic.Bool     // set by the writer, or by a caller that gives up
+	done     chan error
+}
+
+type queuedKey struct{}
+
+// WhenQueued returns a context with which Commit calls queued before it waits. Later changes are then written after
+// this one, so a caller can keep many changes in order while they share a transaction.
+func WhenQueued(ctx context.Context, queued func()) context.Context {
+	return context.WithValue(ctx, queuedKey{}, queued)
 }
 
 // Commit calls do in a transaction, and returns once the transaction is on disk. Changes that queue up
 // while the disk is busy are batched into one transaction, so do may be called again if another change
 // fails, or after room has been made on a full disk. If ctx ends before do is called, Commit writes nothing and returns the context's error.
 func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
-	c := &change{do: do, done: make(chan error, 1)}
+	c := &change{do: do, canceled: ctx.Done(), done: make(chan error, 1)}
 	f.mu.Lock()
 	if f.closed {
 		f.mu.Unlock()
@@ -73,6 +85,9 @@ func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	f.mu.Unlock()
 	if first {
 		clock.Wake(f.wake)
+	}
+	if queued, ok := ctx.Value(queuedKey{}).(func()); ok {
+		queued()
 	}
 	select {
 	case err := <-c.done:
@@ -121,14 +136,20 @@ func (f *File) run() {
 		for batch := range slices.Chunk(all, maxBatch) {
 			f.writeBatch(batch)
 		}
+		if len(all) > 1 {
+			// Let their callers queue the next changes. They would otherwise split into two groups that take turns.
+			runtime.Gosched()
+		}
 	}
 }
 
 func (f *File) writeBatch(batch []*change) {
 	tx, err := f.begin(f.ctx)
-	batch = slices.DeleteFunc(batch, func(c *change) bool { return !c.taken.CompareAndSwap(false, true) })
+	// Callers notice a cancellation in any order. Without the first condition, it could leave a gap among their changes.
+	batch = slices.DeleteFunc(batch, func(c *change) bool { return clock.IsClosed(c.canceled) || !c.taken.CompareAndSwap(false, true) })
 	usable := err == nil
 	if usable {
+		tx.IsShared = len(batch) > 1
 		err = tx.finish(batch...)
 	}
 	hasFailed := err != nil

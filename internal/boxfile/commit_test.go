@@ -60,6 +60,45 @@ func TestABadChangeDoesNotAffectABatchOfTwo(t *testing.T) {
 	})
 }
 
+func TestQueuedChangesShareATransactionInOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		held := check.Must(b.Hold(t.Context()))
+		done := make(chan error)
+		var shared []bool
+		for _, key := range []string{"a", "b", "c"} {
+			queued := make(chan struct{})
+			go func() {
+				done <- b.Commit(WhenQueued(t.Context(), func() { close(queued) }), func(tx *Tx) error {
+					shared = append(shared, tx.IsShared)
+					return insert(key)(tx)
+				})
+			}()
+			<-queued
+			synctest.Wait() // The first one occupies the writer.
+		}
+		held.Rollback()
+		expect(t, errors.Join(<-done, <-done, <-done), nil)
+		expect(t, shared, []bool{false, true, true})
+		expect(t, b.list(), []string{"a 0-0", "b 0-0", "c 0-0"})
+	})
+}
+
+func TestACanceledChangeIsSkippedBeforeItsCallerNotices(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		held := check.Must(b.Hold(t.Context()))
+		ctx, cancel := context.WithCancel(t.Context())
+		err := b.Commit(WhenQueued(ctx, func() {
+			cancel()
+			held.Rollback()
+			synctest.Wait()
+		}), insert("canceled"))
+		expect(t, errors.Is(err, context.Canceled), true)
+		expect(t, len(b.list()), 0)
+	})
+}
+
 func TestACommitThatHasBegunIgnoresCancellation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBox(t)

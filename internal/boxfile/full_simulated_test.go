@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -79,6 +81,56 @@ func TestAFullBoxWithLargePagesDrains(t *testing.T) {
 			t.Errorf("%d of %d letters have arrived", got, len(keys))
 		}
 	})
+}
+
+// A transaction that many letters share can be larger than the disk.
+func TestABurstFillsASmallDiskAndDrainsInOrder(t *testing.T) {
+	cases := []struct{ disk, size, count int }{{160 << 10, 500, 300}, {400 << 10, 100, 2000}, {3 << 20, 16 << 10, 500}}
+	for _, c := range cases[:long.Pick(1, len(cases))] {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			control := newDevice(t, lan, "control", int64(c.disk), nil)
+			fitsOneByOne := len(control.post(untilFull, ofSize(c.size)))
+			control.Stop()
+			sensor := newDevice(t, lan, "sensor", int64(c.disk), nil)
+			stored := sensor.postBurst(c.count, c.size)
+			if len(stored) < fitsOneByOne*9/10 || len(stored) == c.count {
+				t.Errorf("%+v: %d letters were stored, and %d one by one", c, len(stored), fitsOneByOne)
+			}
+			var handled []string
+			newDevice(t, lan, "gateway", 1<<20, func(_ context.Context, d *letters.Delivery) ([]byte, error) {
+				handled = append(handled, d.Key)
+				return nil, nil
+			})
+			sensor.drain()
+			if !slices.Equal(handled, stored) {
+				t.Errorf("%+v: %d of %d letters have arrived, or not in order", c, len(handled), len(stored))
+			}
+		})
+	}
+}
+
+// postBurst queues n letters in order while the box is locked, and returns the keys of those that fit.
+func (d *device) postBurst(n, size int) []string {
+	file := check.Must(boxfile.Open(d.t.Context(), filepath.Join(d.disk.dir, "box.db"), nil))
+	held := check.Must(file.Hold(d.t.Context()))
+	keys := make([]string, n)
+	var all sync.WaitGroup
+	for i := range keys {
+		queued := make(chan struct{})
+		all.Go(func() {
+			ctx := boxfile.WhenQueued(d.t.Context(), func() { close(queued) })
+			key, err := d.box.Load().Post(ctx, letters.Letter{Service: "history", Body: make([]byte, size)})
+			if err != nil && !errors.Is(err, letters.ErrFull) {
+				d.t.Error(err)
+			}
+			keys[i] = key
+		})
+		<-queued
+	}
+	held.Rollback()
+	check.NoError(d.t, file.Close())
+	all.Wait()
+	return slices.DeleteFunc(keys, func(key string) bool { return key == "" })
 }
 
 // Marking a letter as sent copies it, which later letters must leave room for.

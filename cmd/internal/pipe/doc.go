@@ -3,9 +3,9 @@
 //
 // # Requests
 //
-// A [Conn] runs one session. A single goroutine reads lines, parses them (jsonrpc.go) and validates
-// their parameters (params.go). Each valid request becomes a task that runs in its own goroutine.
-// Tasks that act on the same thing, such as one map, share a lane and run in input order (lanes.go).
+// A [Conn] runs one session. A single goroutine reads lines, parses them (jsonrpc.go, scan.go) and validates
+// their parameters (params.go). Each valid request becomes a task. Tasks that act on the same thing,
+// such as one map, share a lane, whose goroutine runs them in input order (lanes.go).
 // Calls have no lane and run concurrently. The methods are in messaging.go, call.go, serve.go,
 // maps.go, topics.go, post.go, inbox.go, receive.go and log.go.
 //

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -44,6 +45,8 @@ type message struct {
 	Params  json.RawMessage `json:"params,omitempty"`
 	Result  json.RawMessage `json:"result,omitempty"`
 	Error   *rpcError       `json:"error,omitempty"`
+
+	fields []field // those of Params or Result, if parseOrdinary has accepted the line
 }
 
 // An rpcError is the error of a response.
@@ -77,7 +80,7 @@ func (m *message) isResponse() bool {
 }
 
 // parse decodes a line, which must not be blank. isWhole is false if the line was truncated at
-// maxLine. Along with an error, parse returns the fields that it could decode.
+// maxLine. Along with an error, parse returns the fields that it could decode. Params and Result may refer to line.
 func parse(line []byte, isWhole bool) (message, error) {
 	if !isWhole {
 		return parsePrefix(line), errorf(codeTooLarge, "the line exceeds %d MiB: send large content as a file", maxLine>>20)
@@ -85,7 +88,43 @@ func parse(line []byte, isWhole bool) (message, error) {
 	if !utf8.Valid(line) {
 		return parsePrefix(line), errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
 	}
-	var m message
+	if m, ok := parseOrdinary(line); ok {
+		return m, nil
+	}
+	return parseAny(line)
+}
+
+// parseOrdinary is the fast path of parseAny, for most valid requests and results.
+func parseOrdinary(line []byte) (m message, ok bool) {
+	for _, f := range scanObject(line) {
+		name := string(f.name)
+		isFirstContent := m.Params == nil && m.Result == nil
+		switch {
+		case name == "jsonrpc" && string(f.value) == `"`+version+`"`:
+			m.Version = version
+		case name == "id" && isID(f.value):
+			m.ID = bytes.Clone(f.value)
+		case name == "method" && f.isString():
+			m.Method = f.text()
+		case name == "params" && isFirstContent:
+			m.Params = f.value
+			m.fields = f.fields
+		case name == "result" && isFirstContent:
+			m.Result = f.value
+			m.fields = f.fields
+		default:
+			return m, false
+		}
+	}
+	isRequest := m.Method != ""
+	if m.Version != version || isRequest == (m.Result != nil) {
+		return m, false
+	}
+	return m, len(line)+maxScanned*valueBytes <= maxFieldBytes || !isOversized(line)
+}
+
+// parseAny is like parse for a whole line of UTF-8.
+func parseAny(line []byte) (m message, _ error) {
 	err := json.Unmarshal(line, &m)
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		if m = parsePrefix(line); !m.isResponse() {
@@ -155,6 +194,9 @@ func encodeRequest(id json.RawMessage, method string, params any) []byte {
 func encodeResponse(id json.RawMessage, result any, err error) []byte {
 	if err != nil {
 		return console.JSONLine(message{Version: version, ID: id, Error: toRPCError(err)})
+	}
+	if _, isEmpty := result.(emptyResult); isEmpty {
+		return usertext.JSON([]byte(`{"jsonrpc":"2.0","id":` + string(id) + `,"result":{}}` + "\n"))
 	}
 	return console.JSONLine(struct {
 		message

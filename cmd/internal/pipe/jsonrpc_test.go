@@ -114,7 +114,7 @@ func TestParameterErrors(t *testing.T) {
 		{"map.watch", `{}`, "map is missing"},
 		{"log", `{}`, "text is missing"},
 	} {
-		_, err := methods[c[0]](nil, json.RawMessage(c[1]))
+		_, err := methods[c[0]](nil, &message{Params: []byte(c[1]), fields: scanObject([]byte(c[1]))})
 		if codeOf(err) != -32602 || !strings.HasPrefix(err.Error(), c[2]) {
 			t.Errorf("%s %s: got %v, want %s", c[0], c[1], err, c[2])
 		}

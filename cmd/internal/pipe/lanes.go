@@ -2,43 +2,66 @@ package pipe
 
 import "sync"
 
-// lanes serializes the tasks that act on the same thing, in input order. Each task waits for a channel
-// that its predecessor closes.
+// lanes serializes the tasks that act on the same thing, in the order in which they were started. A lane has one
+// goroutine while it is busy, and none otherwise.
 type lanes struct {
 	mu   sync.Mutex
-	last map[string]chan struct{} // for each busy lane, closed when its newest task has finished
+	busy map[string]*lane
 }
 
-// barrier returns a function that waits for the tasks that are currently in a lane.
-func (l *lanes) barrier(lane string) (await func()) {
+type lane struct {
+	waiting []func()
+	barrier chan struct{} // closed by the newest job, if that is a barrier
+}
+
+// start calls job in the background, after the earlier jobs of a lane. Without a lane, it waits for none.
+func (l *lanes) start(name string, job func()) {
+	if name == "" {
+		go job()
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	last := l.last[lane]
-	return func() {
-		if last != nil {
-			<-last
+	own := l.busy[name]
+	if own == nil {
+		own = new(lane)
+		l.busy[name] = own
+		go l.work(name, own)
+	}
+	own.waiting = append(own.waiting, job)
+	own.barrier = nil
+}
+
+// work runs the jobs of a lane until there are no more.
+func (l *lanes) work(name string, own *lane) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for len(own.waiting) > 0 {
+		jobs := own.waiting
+		own.waiting = nil
+		l.mu.Unlock()
+		for i, job := range jobs {
+			jobs[i] = nil // Its memory no longer counts toward a budget once it has finished.
+			job()
 		}
-	}
-}
-
-// enqueue appends a task to a lane. The task calls awaitTurn before it runs, and endTurn afterwards.
-// Only the goroutine that reads the input calls enqueue.
-func (l *lanes) enqueue(lane string) (awaitTurn, endTurn func()) {
-	if lane == "" {
-		return func() {}, func() {}
-	}
-	awaitTurn = l.barrier(lane)
-	own := make(chan struct{})
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.last[lane] = own
-	endTurn = func() {
 		l.mu.Lock()
-		defer l.mu.Unlock()
-		close(own)
-		if l.last[lane] == own {
-			delete(l.last, lane)
-		}
 	}
-	return awaitTurn, endTurn
+	delete(l.busy, name)
+}
+
+// barrier returns a function that waits for the jobs that are currently in a lane.
+func (l *lanes) barrier(name string) (await func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	own := l.busy[name]
+	if own == nil {
+		return func() {}
+	}
+	reached := own.barrier
+	if reached == nil { // Barriers have no budget, so consecutive ones share a job.
+		reached = make(chan struct{})
+		own.barrier = reached
+		own.waiting = append(own.waiting, func() { close(reached) })
+	}
+	return func() { <-reached }
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 func TestABudgetLimitsCountAndSize(t *testing.T) {
@@ -32,16 +33,16 @@ func TestABudgetLimitsCountAndSize(t *testing.T) {
 
 func TestLanes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := lanes{last: map[string]chan struct{}{}}
+		l := lanes{busy: map[string]*lane{}}
 		var started []string
 		enqueue := func(lane, name string) (end func()) {
-			await, end := l.enqueue(lane)
-			go func() {
-				await()
+			ended := make(chan struct{})
+			l.start(lane, func() {
 				started = append(started, name)
-			}()
+				<-ended
+			})
 			synctest.Wait()
-			return end
+			return func() { close(ended) }
 		}
 		want := func(names ...string) {
 			t.Helper()
@@ -51,8 +52,8 @@ func TestLanes(t *testing.T) {
 			started = nil
 		}
 		endA1, endA2, endB := enqueue("a", "a1"), enqueue("a", "a2"), enqueue("b", "b")
-		enqueue("", "call1")
-		enqueue("", "call2")
+		defer enqueue("", "call1")()
+		defer enqueue("", "call2")()
 		want("a1", "b", "call1", "call2")
 		endA1()
 		want("a2")
@@ -61,9 +62,29 @@ func TestLanes(t *testing.T) {
 		endA2()
 		want("a3")
 		endA3()
-		if endB(); len(l.last) != 0 {
-			t.Errorf("idle lanes remain: %v", l.last)
+		endB()
+		if synctest.Wait(); len(l.busy) != 0 {
+			t.Errorf("idle lanes remain: %v", l.busy)
 		}
+	})
+}
+
+func TestABarrierWaitsOnlyForEarlierJobs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := lanes{busy: map[string]*lane{}}
+		job := func() { <-time.After(time.Second) }
+		wantDuration(t, 0, l.barrier("a"))
+		l.start("a", job)
+		synctest.Wait()
+		first, same := l.barrier("a"), l.barrier("a")
+		l.start("a", job)
+		second := l.barrier("a")
+		if got := len(l.busy["a"].waiting); got != 3 {
+			t.Errorf("%d jobs are waiting, want one and two barriers", got)
+		}
+		wantDuration(t, time.Second, same)
+		wantDuration(t, 0, first)
+		wantDuration(t, time.Second, second)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -67,14 +68,17 @@ type whisperParams struct {
 func (s *session) whisper(p whisperParams) (task, error) {
 	content, err := p.bytes()
 	isFound := func() bool {
-		_, err := lookup.FindReaders(s.node, p.Peer)
+		_, err := s.readers.find(s.node, p.Peer)
 		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
 		if err := s.awaitPeers(ctx, p.Wait, s.called(p.Peer, lookup.ScopeOf(s.node, p.Peer), isFound)); err != nil {
 			return nil, err
 		}
-		peers, err := lookup.ResolveReaders(ctx, s.node, p.Peer)
+		peers, err := s.readers.find(s.node, p.Peer)
+		if err != nil { // Several nodes may have the name, of which only one is alive.
+			peers, err = lookup.ResolveReaders(ctx, s.node, p.Peer)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -82,6 +86,32 @@ func (s *session) whisper(p whisperParams) (task, error) {
 			return s.delivery.SendTo(peer, func() error { return lookup.WhisperTo(ctx, s.node, peer, content) })
 		})
 	}}, err
+}
+
+// maxKnownReaders limits the names in knownReaders.
+const maxKnownReaders = 1024
+
+// knownReaders caches the recipients of whispers, because finding one copies all peers. Only the tasks of meshLane
+// use it.
+type knownReaders struct {
+	byName  map[string][]zyre.Peer
+	changed <-chan struct{} // closed when byName is out of date
+}
+
+// find is like lookup.FindReaders.
+func (k *knownReaders) find(node *zyre.Node, who string) ([]zyre.Peer, error) {
+	if k.changed == nil || clock.IsClosed(k.changed) {
+		k.changed = hooks.Of(node).Changed()
+		k.byName = map[string][]zyre.Peer{}
+	}
+	if peers, ok := k.byName[who]; ok {
+		return peers, nil
+	}
+	peers, err := lookup.FindReaders(node, who)
+	if err == nil && len(k.byName) < maxKnownReaders {
+		k.byName[who] = peers
+	}
+	return peers, err
 }
 
 type shoutParams struct {
@@ -110,7 +140,7 @@ func (s *session) shout(p shoutParams) (task, error) {
 		case p.Wait != nil || !s.fanout.IsExpecting():
 			return result, send(ctx, nil)
 		default:
-			result = lateResult(func() any { return shoutResult{s.fanout.AwaitFirst(ctx, members)} })
+			result = lateResult{run: func(ctx context.Context) (any, error) { return shoutResult{s.fanout.AwaitFirst(ctx, members)}, nil }}
 		}
 		return result, s.fanout.Send(ctx, members, len(p.Latest)+len(content), send)
 	}}, err
@@ -140,18 +170,19 @@ type flushParams struct {
 // flush covers the messages of all earlier lines. It waits outside the lane, so later ones neither wait for
 // it nor delay it.
 func (s *session) flush(p flushParams) (task, error) {
-	var await func(context.Context) error
-	begin := func(context.Context) (any, error) {
-		await = s.fanout.BeginFlush()
-		return nil, nil
-	}
-	return task{lane: meshLane, run: begin, finish: func(ctx context.Context) (any, error) {
-		ctx, cancel := lifecycle.WithOptionalTimeout(ctx, time.Duration(p.Timeout))
+	return task{lane: meshLane, run: func(context.Context) (any, error) {
+		return awaitFlush(s.fanout.BeginFlush(), time.Duration(p.Timeout)), nil
+	}}, nil
+}
+
+func awaitFlush(await func(context.Context) error, timeout time.Duration) task {
+	return task{run: func(ctx context.Context) (any, error) {
+		ctx, cancel := lifecycle.WithOptionalTimeout(ctx, timeout)
 		defer cancel()
 		err := await(ctx)
 		if errors.Is(err, context.DeadlineExceeded) {
-			return nil, errorf(codeInDoubt, "some messages were not acknowledged within %v: flush again to keep waiting", time.Duration(p.Timeout))
+			return nil, errorf(codeInDoubt, "some messages were not acknowledged within %v: flush again to keep waiting", timeout)
 		}
 		return emptyResult{}, err
-	}}, nil
+	}}
 }

@@ -41,3 +41,24 @@ func TestANameRefersToTheNodeThatIsAlive(t *testing.T) {
 		})
 	}
 }
+
+func TestEachWhisperGoesToTheCurrentOwnerOfAName(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := startClient(t, lan, "ann", zyre.Config{})
+		defer ann.end()
+		bob := startClient(t, lan, "bob", zyre.Config{})
+		defer bob.end()
+		ann.ask("whisper", `"peer":"bob","text":"first"`, `"result":{}`)
+		bob.want(`"first"`)
+		namesake := startClientOn(t, lan, "other", "bob", zyre.Config{})
+		defer namesake.end()
+		ann.want(`"ENTER"`, namesake.node.ID().String())
+		ann.ask("whisper", `"peer":"bob"`, "matches 2 peers")
+		if err := bob.finish(); err != nil {
+			t.Fatal(err)
+		}
+		ann.want(`"EXIT"`)
+		ann.ask("whisper", `"peer":"bob","text":"second"`, `"result":{}`)
+		namesake.want(`"second"`)
+	})
+}

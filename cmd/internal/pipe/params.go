@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -96,32 +97,72 @@ func (n *names) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, (*[]string)(n))
 }
 
-// decode fills the struct that params points to. It rejects unknown fields, which are probably
-// misspelled, and requires a nonzero value in fields that have the tag "required".
-func decode(text json.RawMessage, params any) error {
-	value := reflect.ValueOf(params).Elem()
+// A shape describes the struct for the parameters of a method.
+type shape struct {
+	index    map[string][]int // for FieldByIndex, by JSON name
+	required []string         // the names of the fields that have the tag "required"
+	known    string           // lists the names, for errors
+}
+
+// shapes caches the result of shapeOf.
+var shapes sync.Map
+
+func shapeOf(t reflect.Type) *shape {
+	if cached, ok := shapes.Load(t); ok {
+		return cached.(*shape)
+	}
+	s := &shape{index: map[string][]int{}}
 	var names []string
-	var required []reflect.StructField
-	for _, field := range reflect.VisibleFields(value.Type()) {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
+	for _, field := range reflect.VisibleFields(t) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if name != "" {
 			names = append(names, name)
+			s.index[name] = field.Index
 		}
 		if field.Tag.Get("required") != "" {
-			required = append(required, field)
+			s.required = append(s.required, name)
 		}
 	}
-	known := "the fields are " + strings.Join(names, ", ")
-	if text != nil && !isEmptyArray(text) {
+	s.known = "the fields are " + strings.Join(names, ", ")
+	shapes.Store(t, s)
+	return s
+}
+
+// fill stores fields in a zero struct. If one is unknown, repeated or invalid, it reports false and leaves the
+// struct zero.
+func (s *shape) fill(params reflect.Value, fields []field) bool {
+	for i := range fields {
+		index, ok := s.index[string(fields[i].name)]
+		if ok {
+			target := params.FieldByIndex(index)
+			ok = target.IsZero() && fields[i].store(target.Addr().Interface())
+		}
+		if !ok {
+			params.SetZero()
+			return false
+		}
+	}
+	return true
+}
+
+// decode fills the struct that params points to, and does not retain text. It rejects unknown fields, which are
+// probably misspelled, and requires a nonzero value in fields that have the tag "required". fields are those of
+// text, or nil if it has not been scanned.
+func decode(text json.RawMessage, fields []field, params any) error {
+	value := reflect.ValueOf(params).Elem()
+	s := shapeOf(value.Type())
+	isFilled := fields != nil && s.fill(value, fields)
+	if !isFilled && text != nil && !isEmptyArray(text) {
 		decoder := json.NewDecoder(bytes.NewReader(text))
 		decoder.DisallowUnknownFields()
 		decoder.UseNumber()
 		if err := decoder.Decode(params); err != nil {
-			return errorf(codeParams, "%s; %s", describeJSONError(err), known)
+			return errorf(codeParams, "%s; %s", describeJSONError(err), s.known)
 		}
 	}
-	for _, field := range required {
-		if value.FieldByIndex(field.Index).IsZero() {
-			return errorf(codeParams, "%s is missing; %s", field.Tag.Get("json"), known)
+	for _, name := range s.required {
+		if value.FieldByIndex(s.index[name]).IsZero() {
+			return errorf(codeParams, "%s is missing; %s", name, s.known)
 		}
 	}
 	return nil

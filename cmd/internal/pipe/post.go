@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
@@ -20,6 +21,8 @@ import (
 const (
 	// postLane keeps letters in order.
 	postLane = "post"
+	// storedLane keeps their responses in order, while postLane goes on to the next letters.
+	storedLane = "stored"
 	// inboxService is the service of letters that are addressed to a node.
 	inboxService = "inbox"
 )
@@ -70,30 +73,56 @@ func (s *session) post(p postParams) (task, error) {
 		return task{}, sqlitefile.ErrUnavailable
 	}
 	l, name, err := p.letter()
-	result := receipt{State: letters.Waiting}
-	t := task{lane: postLane, run: func(ctx context.Context) (_ any, err error) {
-		if err := s.openBox(ctx, p.Box); err != nil {
-			return nil, err
+	return task{lane: postLane, run: func(ctx context.Context) (any, error) {
+		var key string
+		stored := make(chan error, 1)
+		if err := s.prepareLetter(ctx, &p, &l, name); err != nil {
+			stored <- err
+		} else {
+			// The lane is free once the letter has its place in the box's queue, so the next ones can share its commit.
+			queued := make(chan struct{})
+			markQueued := sync.OnceFunc(func() { close(queued) })
+			go func() {
+				defer markQueued()
+				var err error
+				key, err = s.mail.box.Post(boxfile.WhenQueued(ctx, markQueued), l)
+				stored <- err
+			}()
+			<-queued
 		}
-		if name != "" {
-			if err := s.resolveReceiver(ctx, &l, name, p.Wait); err != nil {
+		return task{lane: storedLane, run: func(context.Context) (any, error) {
+			if err := <-stored; err != nil {
 				return nil, err
 			}
-		}
-		if p.Expires > 0 {
-			l.Expires = time.Now().Add(time.Duration(p.Expires))
-		}
-		result.Key, err = s.mail.box.Post(ctx, l)
-		if err != nil {
-			return nil, err
-		}
-		s.mail.remember(result.Key, &l)
-		return result, nil
-	}}
-	if p.Wait != nil && *p.Wait > 0 {
-		t.finish = func(ctx context.Context) (any, error) { return s.awaitReceipt(ctx, result, time.Duration(*p.Wait)) }
+			s.mail.remember(key, &l)
+			return s.resultOfPost(key, p.Wait), nil
+		}}, nil
+	}}, err
+}
+
+// prepareLetter opens the box, and completes l. name is its receiver, if that has to be resolved.
+func (s *session) prepareLetter(ctx context.Context, p *postParams, l *letters.Letter, name string) error {
+	if err := s.openBox(ctx, p.Box); err != nil {
+		return err
 	}
-	return t, err
+	if name != "" {
+		if err := s.resolveReceiver(ctx, l, name, p.Wait); err != nil {
+			return err
+		}
+	}
+	if p.Expires > 0 {
+		l.Expires = time.Now().Add(time.Duration(p.Expires))
+	}
+	return nil
+}
+
+// resultOfPost returns the receipt for a letter that is on disk, or with "wait" the task that waits for it.
+func (s *session) resultOfPost(key string, wait *seconds) any {
+	pending := receipt{Key: key, State: letters.Waiting}
+	if wait == nil || *wait == 0 {
+		return pending
+	}
+	return task{run: func(ctx context.Context) (any, error) { return s.awaitReceipt(ctx, pending, time.Duration(*wait)) }}
 }
 
 // awaitReceipt waits for the response to a letter. A letter that is still pending is not an error.
@@ -117,11 +146,11 @@ func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name s
 		return isMember() || !errors.Is(err, lookup.ErrNoPeer)
 	}
 	if !isFound() {
-		var known boxfile.Name
-		err := boxfile.Use(ctx, s.mail.path, func(f *boxfile.File) (err error) {
-			known, err = f.Find(name)
+		file, err := s.mail.read(ctx)
+		if err != nil {
 			return err
-		})
+		}
+		known, err := file.Find(name)
 		if err != nil {
 			return err
 		}

@@ -2,7 +2,6 @@ package pipe
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -48,27 +47,26 @@ type task struct {
 	// lane identifies what the request acts on. The tasks of one lane run in input order. It is empty
 	// for calls, which run concurrently.
 	lane string
-	run  func(ctx context.Context) (result any, err error)
-	// finish, if not nil, is called after a successful run, once the lane is free. It replaces the result.
-	finish func(ctx context.Context) (result any, err error)
+	// run does the work. To free the lane and continue elsewhere, it returns another task as its result.
+	run func(ctx context.Context) (result any, err error)
 	// afterResponse, if not nil, is called after a successful response has been queued.
 	afterResponse func()
 }
 
-// A lateResult waits for the real result. It is called once the lane is free, and not for a notification.
-type lateResult func() any
+// A lateResult is a task that only waits for the real result, so it does not run for a notification.
+type lateResult task
 
 // emptyResult is the result of a request that returns no data.
 type emptyResult struct{}
 
-// A method validates the parameters of a request and returns its task. It must not block.
-type method func(*session, json.RawMessage) (task, error)
+// A method validates the parameters of a request and returns its task. It must not block, or retain the message.
+type method func(*session, *message) (task, error)
 
 // newMethod adapts a function that takes its parameters as a struct.
 func newMethod[P any](prepare func(*session, P) (task, error)) method {
-	return func(s *session, text json.RawMessage) (task, error) {
+	return func(s *session, m *message) (task, error) {
 		var params P
-		if err := decode(text, &params); err != nil {
+		if err := decode(m.Params, m.fields, &params); err != nil {
 			return task{}, err
 		}
 		return prepare(s, params)
@@ -126,6 +124,7 @@ type session struct {
 	delivery   *lifecycle.Delivery
 	fanout     *fanout.Fanout
 	awaited    awaitedRoles
+	readers    knownReaders
 
 	callBudget  *budget
 	otherBudget *budget
@@ -152,7 +151,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]*offer{}},
 		maps:        openMaps{byName: map[string]*openMap{}},
 		files:       fileReceiver{refuseOpenMesh: c.RefuseOpenMesh},
-		lanes:       lanes{last: map[string]chan struct{}{}},
+		lanes:       lanes{busy: map[string]*lane{}},
 	}
 }
 
@@ -249,43 +248,38 @@ func (s *session) forwardEvents(keys *console.Printer) {
 
 // read handles lines until the input ends or ctx is canceled.
 func (s *session) read(ctx context.Context, in io.Reader) error {
-	type input struct {
-		line    []byte
-		isWhole bool
-	}
-	lines := make(chan input)
+	var handling sync.Mutex // held while a line is being handled
 	ended := make(chan error, 1)
 	go func() { // A blocked read cannot be interrupted, so this goroutine may outlive the session.
 		err := console.EachLine(in, maxLine, func(line []byte, isWhole bool) bool {
-			select {
-			case lines <- input{slices.Clone(line), isWhole}:
-				return true
-			case <-ctx.Done():
+			handling.Lock()
+			defer handling.Unlock()
+			if ctx.Err() != nil {
+				s.isCutShort.Store(s.readsFile)
+				return false
 			}
-			s.isCutShort.Store(s.readsFile)
-			return false
+			s.handle(ctx, line, isWhole)
+			return true
 		})
 		if err != nil {
 			err = fmt.Errorf("standard input: %w", err)
 		}
 		ended <- err
 	}()
-	for {
-		select {
-		case <-ctx.Done():
-			if s.readsFile {
-				return <-ended
-			}
-			return nil
-		case err := <-ended:
-			return err
-		case next := <-lines:
-			s.handle(ctx, next.line, next.isWhole)
-		}
+	select {
+	case err := <-ended:
+		return err
+	case <-ctx.Done():
 	}
+	if s.readsFile {
+		return <-ended
+	}
+	handling.Lock() // Wait for the current line, which is the last.
+	defer handling.Unlock()
+	return nil
 }
 
-// handle processes one line. It blocks while too many requests are in flight.
+// handle processes one line, and does not retain it. It blocks while too many requests are in flight.
 func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
 	m, err := parse(line, isWhole)
 	switch {
@@ -308,38 +302,41 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 	if !ok {
 		return errorf(codeMethod, "unknown method %.40q: expected %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
 	}
-	t, err := prepare(s, m.Params)
+	t, err := prepare(s, m)
 	if err != nil {
 		return err
 	}
-	m.Params = nil // The task has its own copy.
+	*m = message{ID: m.ID, Method: m.Method} // The task has its own copy of the parameters.
 	release, err := s.reserve(ctx, t, size)
 	if err != nil {
 		return err
 	}
-	awaitTurn, endTurn := s.lanes.enqueue(t.lane)
 	s.started.Add(1)
-	s.tasks.Go(func() {
-		defer release()
-		defer s.finished.Add(1)
-		awaitTurn()
-		endTurn := sync.OnceFunc(endTurn)
-		defer endTurn()
+	s.tasks.Add(1)
+	s.schedule(ctx, m, t, release)
+	return nil
+}
+
+// schedule runs a task in its lane, and then the tasks that continue it. After the last one, it responds and
+// calls release.
+func (s *session) schedule(ctx context.Context, m *message, t task, release func()) {
+	s.lanes.start(t.lane, func() {
 		result, err := t.run(ctx)
-		if err == nil && t.finish != nil {
-			endTurn()
-			result, err = t.finish(ctx)
+		if late, isLate := result.(lateResult); isLate && m.ID != nil {
+			result = task(late)
 		}
-		if await, isLate := result.(lateResult); isLate && err == nil && m.ID != nil {
-			endTurn()
-			result = await()
+		if next, continues := result.(task); continues && err == nil {
+			s.schedule(ctx, m, next, release)
+			return
 		}
 		s.reply(ctx, m, result, err)
 		if err == nil && t.afterResponse != nil {
 			t.afterResponse()
 		}
+		s.finished.Add(1)
+		release()
+		s.tasks.Done()
 	})
-	return nil
 }
 
 // reserve acquires budget for a task whose line has the given size.

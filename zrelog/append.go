@@ -21,9 +21,9 @@ func (*Encoder) Append(dst []byte, r *Record) []byte {
 // go-msgpack with sorted keys, which a test verifies. It is hand-written because reflection takes
 // ten times as long, and this is a hot path.
 func appendRecord(dst []byte, r *Record) []byte {
-	dst = append(dst, signature[0], signature[1], idRecord, byte(r.Level), byte(r.Event), 0)
+	dst = append(dst, signature[0], signature[1], idRecord, byte(r.Level), byte(r.Event), byte(r.Filing)<<filingShift&flagsFiling)
 	if r.Replayed {
-		dst[len(dst)-1] = flagReplayed
+		dst[len(dst)-1] |= flagReplayed
 	}
 	dst = binary.BigEndian.AppendUint64(dst, r.Seq)
 	at, fields := len(dst), 2

@@ -13,4 +13,7 @@ const (
 
 	// flagReplayed means that the record is older than the connection.
 	flagReplayed = 1
+	// flagsFiling contains Record.Filing. Reporters send only FileByTime, which is the protocol's flag ORIGINAL.
+	flagsFiling = 3 << filingShift
+	filingShift = 2
 )

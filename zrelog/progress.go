@@ -94,6 +94,8 @@ func (s *collectorConn) takeExtension(frame []byte) bool {
 		s.isStore.Store(true)
 	case string(frame) == subscribe+logack.Commit:
 		s.canDelay.Store(true)
+	case string(frame) == subscribe+logack.Original:
+		s.canFile.Store(true)
 	case string(frame) == subscribe+logack.NoStore:
 		s.isTail.Store(true)
 	default:

@@ -15,7 +15,8 @@ type Record struct {
 	// Received is the time of arrival on the collector's clock, in Unix nanoseconds. It is not part of
 	// the message.
 	Received int64
-	// Filing selects the time under which a store files the record. The collector has the last word on it.
+	// Filing selects the time under which a store files the record. In a message it is a request, which the
+	// collector checks.
 	Filing Filing
 
 	// Node is the reporting node. It is zero if only a hash of the ID is known, because the

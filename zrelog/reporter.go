@@ -158,9 +158,12 @@ func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 }
 
 // logAt implements hooks.Reporter.LogAt.
-func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int, isCut bool) {
+func (r *Reporter) logAt(at time.Time, isOriginal bool, level uint8, text string, attrs map[string]any) (seq uint64, bytes int, isCut bool) {
 	rec := Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs}
 	rec.Replayed = at.Before(r.attached) // Readers can then tell an old line from a clock that was set back.
+	if isOriginal {
+		rec.Filing = FileByTime
+	}
 	bytes = r.report(&rec)
 	return rec.Seq, bytes, rec.Cut
 }

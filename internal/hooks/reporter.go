@@ -23,9 +23,10 @@ type Reporter struct {
 	Unsubscribed func() []Pending
 	// Reserve lets the buffer exceed its limits up to that many bytes, for collectors that are late. 0 ends that.
 	Reserve func(bytes int)
-	// LogAt is like Reporter.Log, for a line from an earlier time. level is a zrelog.Level.
+	// LogAt is like Reporter.Log, for a line from an earlier time. isOriginal means that the line states that time,
+	// so that it does not come from this node's clock. level is a zrelog.Level.
 	// It returns the record's sequence number and memory, or zeros if it was not reported, and whether it was truncated.
-	LogAt func(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int, isCut bool)
+	LogAt func(at time.Time, isOriginal bool, level uint8, text string, attrs map[string]any) (seq uint64, bytes int, isCut bool)
 }
 
 // MaxHeldLog is the size of a buffer with held lines, in bytes, above which the node's own events are dropped.

@@ -2,7 +2,10 @@
 // it has committed. See docs/protocols/log.md.
 package logack
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"time"
+)
 
 // A collector announces what it does with records by subscribing to these, in the same write as to records.
 const (
@@ -14,6 +17,8 @@ const (
 	// Commit is also the message that asks for a commit now. A collector that subscribes to it understands
 	// FlagKept and Poll.
 	Commit = "\xaa\xa2\x06"
+	// Original matches no message. A collector that subscribes to it understands the flag ORIGINAL of a RECORD.
+	Original = "\xaa\xa2\x08"
 )
 
 // Poll is the message that asks for one Ack. The collector ignores it if further messages follow in the same read.
@@ -32,6 +37,9 @@ func IsKept(frame []byte) bool {
 	const recordHead, recordFlagsAt = "\xaa\xa2\x02", 5
 	return len(frame) > recordFlagsAt && string(frame[:len(recordHead)]) == recordHead && frame[recordFlagsAt]&FlagKept != 0
 }
+
+// MaxOriginalAge is the age up to which a collector files a line with the flag ORIGINAL under its own time.
+const MaxOriginalAge = 30 * 24 * time.Hour
 
 // A Tail is a collector.Sink that only displays records.
 type Tail interface{ StoresNothing() }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/preset"
@@ -50,6 +51,9 @@ type Config struct {
 	// Level is the least severe level to collect. If zero, all levels are collected. Setting it disables
 	// gap detection.
 	Level zrelog.Level
+	// Keep is the age at which the caller deletes records from Sink, or zero. A line that is already older when it
+	// arrives gets zrelog.FileByArrival, with a warning.
+	Keep time.Duration
 	// Report configures the reporter of the Collector's own node, which reports to Sink and to other
 	// collectors. Its Tap is ignored.
 	Report zrelog.Options

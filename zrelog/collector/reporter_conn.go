@@ -94,7 +94,7 @@ func (c *Collector) prefixes() (list [][]byte) {
 			list = append(list, []byte(logack.Commit))
 		}
 	}
-	return list
+	return append(list, []byte(logack.Original))
 }
 
 // Receive handles records. It stops reading from the reporter while the queue is full.
@@ -140,6 +140,7 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		}
 		in.names.correct(r)
 		r.Received = at
+		r.Filing = filingOf(r, c.cfg.Keep)
 		bytes += len(frame) + expansion(r)
 		isKept := logack.IsKept(frame)
 		u = max(u, urgencyOf(r, isKept))
@@ -177,7 +178,9 @@ func (in *reporterConn) enqueue(list []zrelog.Record, bytes int, u urgency) {
 	}
 	c.turn <- struct{}{}
 	defer func() { <-c.turn }()
-	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
+	fresh := c.dedupe(c.ctx, list)
+	c.warnOfOldLines(fresh)
+	if len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
 		c.unstored.Store(true)
 	}
 }

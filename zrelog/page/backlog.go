@@ -3,7 +3,6 @@ package page
 import (
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -27,10 +26,6 @@ type recordID struct {
 
 func idOf(r *zrelog.Record) recordID {
 	return recordID{run{r.Node, r.Run}, r.Seq, r.Time, r.Received, r.Peer, r.Event}
-}
-
-func (id *recordID) isBackdated() bool {
-	return goodbye.IsBackdated(&zrelog.Record{Event: id.event, Time: id.time, Run: id.run.run})
 }
 
 // An arrival is the change of a newly stored record.

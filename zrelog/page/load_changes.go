@@ -89,12 +89,12 @@ func (p *period) readChanges(ctx context.Context, s store.Store) (changes, backd
 		if c.id.received > recent {
 			p.loaded[c.id] = true
 		}
-		if c.id.isBackdated() {
+		if c.change.IsBackdated {
 			backdated = append(backdated, &c.change)
 		}
 	}
 	slices.Reverse(backdated) // They were read from the latest.
-	all = slices.DeleteFunc(all, func(c *storedChange) bool { return c.id.isBackdated() })
+	all = slices.DeleteFunc(all, func(c *storedChange) bool { return c.change.IsBackdated })
 	return p.byCollectorTime(all), backdated, nil
 }
 

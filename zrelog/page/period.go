@@ -74,14 +74,14 @@ func (p *period) add(arrivals []arrival) bool {
 	var fresh []*arrival
 	for _, a := range arrivals {
 		switch {
-		case p.loaded[a.id], a.id.isBackdated() && a.change.At < p.from.UnixNano():
+		case p.loaded[a.id], a.change.IsBackdated && a.change.At < p.from.UnixNano():
 		case p.fillsPause(&a.change, a.id.received):
 			return false
 		default:
 			fresh = append(fresh, &a)
 		}
 	}
-	p.clocks.convert(slices.DeleteFunc(slices.Clone(fresh), func(a *arrival) bool { return a.id.isBackdated() }))
+	p.clocks.convert(slices.DeleteFunc(slices.Clone(fresh), func(a *arrival) bool { return a.change.IsBackdated }))
 	for _, a := range fresh {
 		c := a.change
 		if p.fillsPause(&c, a.id.received) {

@@ -7,8 +7,8 @@
 //
 // Each record is indexed by its filing time, which is normally the reporting node's timestamp. If
 // that is missing, or differs from the collector's clock by more than MaxSkew, the time of arrival
-// is used instead. Filters, ordering and retention all use the filing time; the record itself is
-// not modified. See Filed.
+// is used instead. A collector can override that rule in Record.Filing, which a store must preserve.
+// Filters, ordering and retention all use the filing time; the record itself is not modified. See Filed.
 //
 // # Text search
 //

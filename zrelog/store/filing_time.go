@@ -10,9 +10,9 @@ import (
 // filed under the node's time. It is large because a reporter replays old records after an outage.
 const MaxSkew = 24 * time.Hour
 
-// Filed returns the filing time of r in Unix nanoseconds. Falling back to the time of arrival keeps
-// records from a node with a wrong clock from being pruned immediately, or from staying the newest
-// forever.
+// Filed returns the filing time of r in Unix nanoseconds, by the rule in r.Filing. Falling back to the
+// time of arrival keeps records from a node with a wrong clock from being pruned immediately, or from
+// staying the newest forever.
 func Filed(r *zrelog.Record) int64 {
 	if r.Received == 0 || r.Filing == zrelog.FileByTime {
 		return r.Time

@@ -110,7 +110,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	if err != nil {
 		return err
 	}
-	cfg := collector.Config{Listen: c.listen, Report: flags.Reports()}
+	cfg := collector.Config{Listen: c.listen, Keep: c.age, Report: flags.Reports()}
 	cfg.Node, err = flags.Config(cmd.ErrOrStderr())
 	if err != nil {
 		return err

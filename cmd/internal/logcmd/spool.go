@@ -22,7 +22,7 @@ const (
 	// spoolSuffix is appended to the log's path to name its spool.
 	spoolSuffix = "-spool"
 	// spoolHeader begins a spool that is not empty. An appendfile frame follows for each record, with its time of
-	// arrival in eight bytes, and its RECORD.
+	// arrival in eight bytes, and its RECORD, whose flags include the collector's choice of Record.Filing.
 	spoolHeader = "zyre log spool 1\n"
 	// receivedSize is the size of that time.
 	receivedSize = 8

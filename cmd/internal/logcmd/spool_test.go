@@ -126,6 +126,20 @@ func TestWhatACollectorMakesOfASpool(t *testing.T) {
 	}
 }
 
+func TestASpoolPreservesTheFilingOfItsLines(t *testing.T) {
+	db := filepath.Join(t.TempDir(), "mesh.db")
+	lines := []zrelog.Record{line(1), line(2), line(3)}
+	lines[1].Filing = zrelog.FileByTime
+	lines[2].Filing = zrelog.FileByArrival
+	lines[2].Replayed = true
+	s := check.Must(openSpool(db + spoolSuffix))
+	check.NoError(t, s.add(lines))
+	s.release()
+	var log memoryLog
+	restart(t, &log, db, false)
+	check.Equal(t, "replayed lines", log.records, lines)
+}
+
 func TestPostgreSQLHasNoSpool(t *testing.T) {
 	isUsed, warnings := restart(t, new(memoryLog), "", false)
 	check.Equal(t, "lines are grouped", isUsed, false)

@@ -42,12 +42,14 @@ type Change struct {
 	PeerMember string // Enter: the authenticated name of Peer
 
 	IsDelayed bool // Text: it has waited on its way, so it is not a sign of life
+	// IsBackdated marks a line that keeps its original time, and is not a sign of life: it is older than its run, or
+	// more than a day late.
+	IsBackdated bool
 
-	isBackdated bool   // see goodbye.IsBackdated
-	attrs       uint32 // Text: a checksum of the attributes
-	created     int64  // see createdAt
-	received    int64  // see zrelog.Record.Received
-	seq         uint64 // see zrelog.Record.Seq
+	attrs    uint32 // Text: a checksum of the attributes
+	created  int64  // see createdAt
+	received int64  // see zrelog.Record.Received
+	seq      uint64 // see zrelog.Record.Seq
 }
 
 // createdAt returns when the record was created, which does not depend on how late it arrived.
@@ -63,15 +65,14 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		return paused, true
 	}
 	at := r.Received
-	// As in a store, a time that is far off is attributed to a wrong clock.
-	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
-	happenedEarlier := r.Replayed && older
+	isFiledByTime := r.Filing == zrelog.FileByTime
+	happenedEarlier := (r.Replayed || isFiledByTime) && store.Filed(r) < at
 	if at == 0 || happenedEarlier {
 		at = r.Time
 	}
 	c = Change{
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text, seq: r.Seq,
-		Lost: whole(r.Attrs[zrelog.AttrLost]), received: r.Received, created: goodbye.Created(r), isBackdated: goodbye.IsBackdated(r),
+		Lost: whole(r.Attrs[zrelog.AttrLost]), received: r.Received, created: goodbye.Created(r), IsBackdated: isFiledByTime || goodbye.IsBackdated(r),
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {

@@ -329,7 +329,7 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		key.text = similar.Pattern(c.Text)
 		key.level = c.Level
 		row.differences.attrs = c.attrs
-		if c.isBackdated {
+		if c.IsBackdated {
 			row.At = c.At
 		}
 	default:

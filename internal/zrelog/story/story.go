@@ -189,7 +189,7 @@ func New() *Story {
 }
 
 // Add applies a change. A change that is older than the previous one takes effect now, but is weighed by its
-// own time against other reports. A line that is older than its run keeps its time, and is not a sign of life.
+// own time against other reports. A backdated line keeps its time, and is not a sign of life.
 func (s *Story) Add(c *Change) {
 	s.debt = max(s.debt-pairsPerChange, 0)
 	s.Advance(c.At)
@@ -197,7 +197,7 @@ func (s *Story) Add(c *Change) {
 		s.pause(c)
 		return
 	}
-	if c.isBackdated {
+	if c.IsBackdated {
 		s.addWithoutNode(c)
 		return
 	}

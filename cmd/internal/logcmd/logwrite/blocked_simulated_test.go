@@ -195,7 +195,7 @@ func TestASteadyWriterPollsOnlyAfterACommit(t *testing.T) {
 			write := func(lines int) int64 {
 				before := polls.Load()
 				for range lines {
-					w.write(time.Now(), zrelog.Info, "line", nil)
+					w.write(time.Now(), false, zrelog.Info, "line", nil)
 					_ = clock.Sleep(ctx, 50*time.Millisecond)
 				}
 				return polls.Load() - before

@@ -44,6 +44,7 @@ With --original-time, a record gets the stamp of its journal entry or Docker
 line, or its JSON or logfmt time, which must have a zone or be a Unix time.
 A line without one gets the time of the line before it, if it follows within a
 second. Others, and those from the future, get the time at which they were read.
+Searches find a line under its original time if that is at most 30 days old.
 
 The command succeeds if at least one collector has committed the lines, and
 warns about the others. It fails if no collector appears within --wait. While

@@ -119,7 +119,7 @@ func graceOf(r io.Reader) time.Duration {
 
 // send delivers a text from the command line.
 func (w *writer) send(ctx context.Context, text string) error {
-	return w.deliverArgument(ctx, func() { w.write(time.Now(), w.level, text, w.attrs) })
+	return w.deliverArgument(ctx, func() { w.write(time.Now(), false, w.level, text, w.attrs) })
 }
 
 // deliverArgument delivers the lines that produce writes for a text from the command line.
@@ -135,19 +135,19 @@ func (w *writer) deliverArgument(ctx context.Context, produce func()) error {
 func (w *writer) copy(ctx context.Context, r io.Reader) error {
 	return w.deliverInput(ctx, r, "line", func(r io.Reader) error {
 		return console.EachLine(r, zrelog.MaxText, func(line []byte, _ bool) bool {
-			w.write(time.Now(), w.level, string(line), w.attrs)
+			w.write(time.Now(), false, w.level, string(line), w.attrs)
 			return !w.hasFailed()
 		})
 	})
 }
 
 // write reports a line, and waits while the buffer is full. It reports whether it had to wait.
-func (w *writer) write(at time.Time, level zrelog.Level, text string, attrs map[string]any) (hasWaited bool) {
+func (w *writer) write(at time.Time, isOriginal bool, level zrelog.Level, text string, attrs map[string]any) (hasWaited bool) {
 	if w.total == 0 {
 		hooks.Of(w.reporter).Reserve(maxKept)
 	}
 	w.total++
-	seq, bytes, isCut := hooks.Of(w.reporter).LogAt(at, uint8(level), text, attrs)
+	seq, bytes, isCut := hooks.Of(w.reporter).LogAt(at, isOriginal, uint8(level), text, attrs)
 	if seq == 0 {
 		w.isRefused = true
 		return false

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
+	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -17,8 +18,6 @@ const (
 	holdTime = 700 * time.Millisecond
 	// catchUpTime is how long a record still waits after backpressure, during which its further lines could not be read.
 	catchUpTime = 200 * time.Millisecond
-	// maxSkew is store.MaxSkew. The small program does not link that package.
-	maxSkew = 24 * time.Hour
 )
 
 // A parsingWriter implements --parse: it passes lines through a parser to a writer.
@@ -87,12 +86,12 @@ func (w *parsingWriter) releaseIfDue() {
 
 func (w *parsingWriter) write(r logparse.Record) {
 	at := cmp.Or(r.Stamp, r.Time)
-	if r.Time.Sub(at) > maxSkew && !w.hasOldLines {
+	if r.Time.Sub(at) > logack.MaxOriginalAge && !w.hasOldLines {
 		w.hasOldLines = true
-		w.out.warnf("some lines are more than a day old: they keep their time, but searches find them under the time of their arrival")
+		w.out.warnf("some lines are more than 30 days old: they keep their time, but searches find them under the time of their arrival")
 	}
 	began := time.Now()
-	if hasWaited := w.out.write(at, r.Level, r.Text, r.Attrs); hasWaited {
+	if hasWaited := w.out.write(at, !r.Stamp.IsZero(), r.Level, r.Text, r.Attrs); hasWaited {
 		w.resumedAt = time.Now()
 		w.parser.NotePause(w.resumedAt.Sub(began))
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 func TestParsedLinesReachTheCollector(t *testing.T) {
@@ -69,6 +68,7 @@ func TestOriginalTimesReachATail(t *testing.T) {
 		tail.Want(`"type":"LOG","time":"` + stamp)
 		return stderr
 	}
-	check.Equal(t, "warnings within a day", strings.Count(write(store.MaxSkew-time.Hour), "a day old"), 0)
-	check.Equal(t, "warnings after a day", strings.Count(write(store.MaxSkew+time.Minute), "a day old"), 1)
+	const month = 30 * 24 * time.Hour
+	check.Equal(t, "warnings within 30 days", strings.Count(write(month-time.Hour), "days old"), 0)
+	check.Equal(t, "warnings after 30 days", strings.Count(write(month+time.Minute), "30 days old"), 1)
 }

@@ -26,6 +26,7 @@ func TestForwardedLinesAreFiledWithinKeep(t *testing.T) {
 	}
 	code, _, stderr := clitest.Execute(t, lines.String(), clitest.OnLoopback(port, "log", "write", "--parse", "--original-time", "--wait", "1m", "-")...)
 	check.Equal(t, "exit code after "+stderr, code, cli.ExitOK)
+	check.Equal(t, "advice to upgrade in "+stderr, strings.Contains(stderr, "upgrade"), false)
 
 	s := check.Must(sqlite.Open(t.Context(), db, sqlite.Options{ReadOnly: true}))
 	defer s.Close()

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
@@ -114,6 +115,7 @@ type Engine struct {
 	handleFrom  mono.Time // this bridge handles shouts from then on
 
 	out, in held
+	unheard held               // echoes whose shouts have not arrived through the mesh in time, by digest
 	own     map[string]*ownRun // by group
 	runs    runs
 	kept    kept
@@ -131,7 +133,8 @@ func New(now mono.Time, cfg Config) *Engine {
 		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, listenStart: now,
 		acceptFrom: mono.Never, joinAt: mono.Never, outageStart: mono.Never, gapSeenAt: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
 		otherSite: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
-		out: newHeld(stuckTimeout), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site), verifier: newVerifier(),
+		out: newHeld(stuckTimeout), in: newHeld(keepTime + holdTime), unheard: newHeld(keepTime),
+		runs: newRuns(cfg.Site), verifier: newVerifier(),
 	}
 	e.renumber(now)
 	return e
@@ -224,10 +227,35 @@ func (e *Engine) Tick(now mono.Time) {
 	if e.activeID == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
 		e.sendBusy(now) // Otherwise, they would bypass this bridge.
 	}
-	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not be forwarded from this site in time, or the queue was full")
-	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge at this site became active in time")
+	e.expireLocal(now)
+	undelivered, _ := e.in.expire(e.serverTime(now), e.serverTime(now))
+	e.dropped(undelivered, "no bridge at this site became active in time")
 	e.kept.expire(now)
 	e.report(now)
+}
+
+// expireLocal drops the shouts of this site that have been held for too long.
+//
+// Packet loss in the mesh can delay a shout until long after its echo. It then looks like a new shout with
+// the same content, so it is held, and forwarded after a failover. But it must not be reported as lost.
+func (e *Engine) expireLocal(now mono.Time) {
+	expired, echoes := e.out.expire(now, e.serverTime(now))
+	for _, it := range echoes {
+		e.unheard.handle(now, digest(it.key))
+	}
+	e.unheard.expire(now, now)
+	var lost, unknown []*item
+	for _, it := range expired {
+		wasLeftToAnother := e.link && it.shout.Run == ""
+		switch {
+		case !e.unheard.match(now, digest(it.key), handledFirst):
+			lost = append(lost, it)
+		case !wasLeftToAnother:
+			unknown = append(unknown, it)
+		}
+	}
+	e.dropped(lost, "they could not be forwarded from this site in time, or the queue was full")
+	e.dropped(unknown, "they could not be forwarded in time, but may have arrived, because identical shouts were forwarded earlier")
 }
 
 // Drop discards this site's shouts for which unfit returns true. Those that were not yet forwarded
@@ -390,6 +418,12 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 }
 
 func numberKey(s *Shout) string { return s.ID() + " " + s.Site }
+
+// digest shortens a content key.
+func digest(key string) string {
+	sum := sha256.Sum256([]byte(key))
+	return string(sum[:])
+}
 
 // contentKey is equal for a shout and its copy from the server.
 func contentKey(s *Shout) string {

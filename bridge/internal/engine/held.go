@@ -96,8 +96,9 @@ func (h *held) end(it *item) {
 
 // expire drops items that are too old or exceed the buffer limits. After a stall, the process calls
 // it only after it has handled the input that arrived in the meantime. Early items age up to
-// earlyNow, and the others up to now. It returns the dropped shouts that no bridge has handled.
-func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
+// earlyNow, and the others up to now. It returns the dropped shouts that no bridge has handled, and
+// the dropped early items.
+func (h *held) expire(earlyNow, now mono.Time) (dropped, unmatched []*item) {
 	var transfer time.Duration // transfer time of the early shouts so far, which are still in flight in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
 		old := now.Sub(it.at) > holdTime
@@ -108,13 +109,15 @@ func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
 		exceedsLimit := old || h.bytes > keepBytes
 		if !it.finished && exceedsLimit {
 			h.end(it)
-			if !it.early {
+			if it.early {
+				unmatched = append(unmatched, it)
+			} else {
 				dropped = append(dropped, it)
 			}
 		}
 		return it.finished
 	})
-	return dropped
+	return dropped, unmatched
 }
 
 // drop removes and returns the waiting shouts for which unfit is true. Shouts with the same key

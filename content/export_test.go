@@ -64,3 +64,19 @@ func InboxForGroup(c *Content, p zyre.Peer, groupDir string) filemq.Store {
 	in.groupDir = groupDir
 	return in
 }
+
+// AnnouncedMode returns the permission bits that a peer has announced for a name, or 0.
+func AnnouncedMode(c *Content, p zyre.Peer, name string) int64 {
+	return c.rightsOf(&p).makeTrees().modes.of(name)
+}
+
+// NoteModes records that a peer has announced modes, as its inbox does for each file.
+func NoteModes(c *Content, p zyre.Peer, modes string, names ...string) {
+	in := c.inboxOf(c.rightsOf(&p))
+	for _, name := range names {
+		in.noteModes(name, modes)
+	}
+}
+
+// MaxAnnouncedModes is the number of names whose modes are remembered for one key.
+const MaxAnnouncedModes = maxModeBytes / modeBytes

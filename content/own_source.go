@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
 // A receiver on a publisher's own host may have the source of a mirror in its inbox. It then has every file by
@@ -15,6 +16,7 @@ import (
 
 // senderTrees is what an inbox knows about the trees of a connected mirrorSender.
 type senderTrees struct {
+	owner       fairshare.Owner
 	sources     sync.Map // the set of those that are its source
 	offered     sync.Map // the set of those that it has been invited to adopt
 	modes       announcedModes
@@ -30,7 +32,8 @@ func (r *rights) trees() *senderTrees {
 
 func (r *rights) makeTrees() *senderTrees {
 	r.c.forgetAbsent(&r.c.mirrorTrees)
-	value, _ := r.c.mirrorTrees.LoadOrStore(mirrorSender{r.peer.ID, r.key}, new(senderTrees))
+	trees := &senderTrees{owner: fairshare.OwnerAt(r.key, r.peer.Endpoint)}
+	value, _ := r.c.mirrorTrees.LoadOrStore(mirrorSender{r.peer.ID, r.key}, trees)
 	return value.(*senderTrees)
 }
 

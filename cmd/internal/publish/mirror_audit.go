@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -37,6 +38,9 @@ type surveyedEntry struct {
 
 // auditRest is how long a receiver is left out of the audits that others have made due.
 const auditRest = time.Minute
+
+// lastingFailure is how long the audits of a copy must fail to cause a warning. A receiver that is stopping fails for less.
+const lastingFailure = 3 * time.Minute
 
 // noteChange makes an audit of all receivers due.
 func (m *mirrorRun) noteChange() {
@@ -153,13 +157,31 @@ func (m *mirrorRun) audit(id engine.Identity, r *mirrorReceiver, trees []*survey
 			a := &treeAudit{run: m, peer: &peer, source: tree, auditHistory: r.audits[top]}
 			a.ask = rollout.Comparer{Mesh: m.mesh, Peer: id, Top: top}
 			repaired, err := a.perform()
-			if err != nil && m.job.Logger != nil && m.ctx.Err() == nil { // The next audit tries again.
-				m.job.Logger.Info("cannot compare a copy with the source", "peer", peer.Name, "error", err)
-			}
+			a.noteResult(state.last.label, err)
 			if len(repaired) > 0 {
 				m.warn(state.last.label + ": " + transfer.DescribeRepairs(repaired))
 			}
 		}
+	}
+}
+
+// noteResult logs a failure, after which the next audit tries again. It warns once if the failures last.
+func (a *treeAudit) noteResult(label string, err error) {
+	m := a.run
+	_, isConnected := m.node.Peer(a.peer.ID)
+	if err == nil || !isConnected || m.ctx.Err() != nil {
+		a.failingSince = time.Time{}
+		a.hasWarned = false
+		return
+	}
+	if m.job.Logger != nil {
+		m.job.Logger.Info("cannot compare a copy with the source", "peer", a.peer.Name, "error", err)
+	}
+	a.failingSince = cmp.Or(a.failingSince, time.Now())
+	if !a.hasWarned && time.Since(a.failingSince) >= lastingFailure {
+		a.hasWarned = true
+		text := "comparisons of " + a.source.name + " with the source keep failing, so a missed change would not be repaired: " + err.Error()
+		m.warn(label + ": " + console.Escape(text))
 	}
 }
 

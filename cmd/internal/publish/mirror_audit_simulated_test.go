@@ -1,6 +1,8 @@
 package publish
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -8,10 +10,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // An auditScene is a standing mirror that can be made to lose changes.
@@ -102,5 +110,38 @@ func TestAStandingMirrorDoesNotRepairWhatAReceiverHasRefused(t *testing.T) {
 		p := s.start("p", "publish SRC --mirror --stay --log-level info")
 		time.Sleep(5 * time.Minute)
 		p.wantText(t, transfer.Repairing, false)
+	})
+}
+
+func TestAStandingMirrorWarnsOnceOfAuditsThatKeepFailing(t *testing.T) {
+	long.Only(t)
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		var isBroken atomic.Bool
+		s.write("f", "x")
+		s.startPlain("unaudited", dirstore.Room{})
+		nas := s.startPlain("nas", dirstore.Room{}, func(node *zyre.Node) {
+			check.NoError(t, node.Join(rollout.CompareGroup))
+			mesh := check.Must(service.Attach(node, service.Options{}))
+			check.Must(mesh.Serve(access.ResultsService, func(context.Context, *service.Request) ([]byte, error) {
+				if isBroken.Load() {
+					return nil, errors.New("broken")
+				}
+				return nil, nil // The sums are equal.
+			}))
+		})
+		p := s.start("p", "publish SRC --mirror --stay --log-level info")
+		warningsAfter := func(failing time.Duration) int {
+			isBroken.Store(true)
+			time.Sleep(failing)
+			isBroken.Store(false)
+			time.Sleep(4 * time.Minute)
+			return strings.Count(p.output.String(), "keep failing")
+		}
+		time.Sleep(time.Minute)
+		check.Equal(t, "the warnings after three failures", warningsAfter(12*time.Minute), 1)
+		check.Equal(t, "the warnings after a single one", warningsAfter(4*time.Minute), 1)
+		check.Equal(t, "the warnings after a relapse", warningsAfter(8*time.Minute), 2)
+		nas.PowerOff()
+		check.Equal(t, "the warnings after the receiver has left", warningsAfter(8*time.Minute), 2)
 	})
 }

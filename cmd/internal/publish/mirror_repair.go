@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -20,6 +21,9 @@ type auditHistory struct {
 	// gaps has the copy's sums minus those of the source, for the buckets whose differences are there to stay, such as
 	// a hotfix. They are not listed again while that is unchanged.
 	gaps mirror.Sums
+
+	failingSince time.Time // zero unless the last audit has failed
+	hasWarned    bool      // about those failures
 }
 
 // A treeAudit is one audit of one copy.

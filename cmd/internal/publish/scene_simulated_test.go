@@ -75,13 +75,16 @@ func (s *publishScene) start(name, line string) *sceneHost {
 	return h
 }
 
-// startPlain runs a receiver that cannot report, like a third-party FILEMQ client.
-func (s *publishScene) startPlain(name string, room dirstore.Room) *sceneHost {
+// startPlain runs a receiver that cannot report, like a third-party FILEMQ client. The extensions get its node.
+func (s *publishScene) startPlain(name string, room dirstore.Room, extensions ...func(*zyre.Node)) *sceneHost {
 	h := new(sceneHost)
 	h.Host = s.lan.Host(name, func(ctx context.Context, dir string) error {
 		h.dir.Store(&dir)
 		node := check.Must(zyre.Start(ctx, zyre.Config{Name: name}))
 		defer node.Close(ctx)
+		for _, extend := range extensions {
+			extend(node)
+		}
 		store := check.Must(dirstore.Open(dirstore.Config{Dir: dir, Room: room}))
 		defer store.Close()
 		for {

@@ -3,6 +3,7 @@ package sift
 
 import (
 	"context"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -14,12 +15,15 @@ const minBatch = 1000
 // A Source returns a page of candidates.
 type Source func(context.Context, *store.Filter) (store.Page, error)
 
-// Query reads the candidates for f from source until it has a page of records that s selects.
+// Query reads the candidates for f from source until it has a page of records that s selects, and that
+// f.Not does not exclude. It checks f.Timeout after each batch of candidates.
 func Query(ctx context.Context, f store.Filter, s logsearch.Search, source Source) (store.Page, error) {
-	if s.IsZero() {
+	not := logsearch.New("", f.Not)
+	if s.IsZero() && not.IsZero() {
 		return source(ctx, &f)
 	}
 	limit := f.Most()
+	began := time.Now()
 	var page store.Page
 	for {
 		batch, err := source(ctx, &f)
@@ -30,7 +34,7 @@ func Query(ctx context.Context, f store.Filter, s logsearch.Search, source Sourc
 			if err := ctx.Err(); err != nil { // A search with many conditions is slow on long lines.
 				return store.Page{}, err
 			}
-			if !s.Matches(e.Text, e.Attrs) {
+			if !s.Matches(e.Text, e.Attrs) || !not.Matches(e.Text, e.Attrs) {
 				continue
 			}
 			if len(page.Entries) == limit {
@@ -42,7 +46,13 @@ func Query(ctx context.Context, f store.Filter, s logsearch.Search, source Sourc
 		if !batch.More {
 			return page, nil
 		}
-		f.After = batch.Entries[len(batch.Entries)-1].Place
+		last := &batch.Entries[len(batch.Entries)-1]
+		if f.Timeout > 0 && time.Since(began) >= f.Timeout {
+			page.More = true
+			page.Stop = &store.Stop{Place: last.Place, Time: time.Unix(0, store.Filed(&last.Record))}
+			return page, nil
+		}
+		f.After = last.Place
 		f.Limit = max(limit, minBatch)
 	}
 }

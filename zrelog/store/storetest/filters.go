@@ -144,7 +144,8 @@ func filters(t *testing.T, s store.Store) {
 func pages(t *testing.T, s store.Store) {
 	all := chosen(rand.New(rand.NewPCG(3, 4)), 250)
 	appendAll(t, s, all...)
-	for _, f := range []store.Filter{{Limit: 7}, {Limit: 7, Oldest: true}, {Limit: 9, Text: "alpha"}, {Limit: 50, Nodes: []zre.ID{id(1), id(2)}, Oldest: true}} {
+	for _, f := range []store.Filter{{Limit: 7}, {Limit: 7, Oldest: true}, {Limit: 9, Text: "alpha"}, {Limit: 50, Nodes: []zre.ID{id(1), id(2)}, Oldest: true},
+		{Limit: 9, Text: "alpha", Timeout: 1}, {Limit: 9, Text: "gamma", Timeout: 1, Oldest: true}} {
 		want := seqs(wanted(all, f))
 		var got []uint64
 		for {
@@ -158,7 +159,7 @@ func pages(t *testing.T, s store.Store) {
 			if !page.More {
 				break
 			}
-			text := page.Entries[len(page.Entries)-1].Place.String()
+			text := page.Next().String()
 			f.After, err = store.ParseCursor(text)
 			if err != nil {
 				t.Fatal(err)

@@ -92,6 +92,9 @@ func Cell(s string) string {
 
 func isPlain(s string) bool {
 	for i, r := range s {
+		if ' ' <= r && r <= '~' {
+			continue
+		}
 		if r == utf8.RuneError {
 			if _, size := utf8.DecodeRuneInString(s[i:]); size == 1 {
 				return false

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // maxEarlier is the number of earlier values that a row of similar lines shows.
@@ -27,8 +29,12 @@ func (r *Row) repeat(c *Change) {
 	d := &r.differences
 	d.attrsDiffer = d.attrsDiffer || c.attrs != d.attrs
 	d.attrs = c.attrs
-	numbers := differingNumbers(r.Text, c.Text)
+	old := r.Text
 	r.Text = c.Text
+	if d.hasMore && len(d.earlier) == maxEarlier {
+		return
+	}
+	numbers := differingNumbers(old, c.Text)
 	switch {
 	case numbers == "" || slices.Contains(d.earlier, numbers):
 	case len(d.earlier) == maxEarlier || len(numbers) > maxEarlierBytes:
@@ -82,5 +88,5 @@ func checksumOf(attrs map[string]any) uint32 {
 	if len(attrs) == 0 {
 		return 0
 	}
-	return crc32.ChecksumIEEE(fmt.Append(nil, attrs)) // Maps are printed in the order of their keys.
+	return crc32.ChecksumIEEE(store.AppendAttrs(make([]byte, 0, 128), attrs))
 }

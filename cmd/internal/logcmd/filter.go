@@ -3,6 +3,7 @@ package logcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -10,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -47,18 +48,15 @@ func (f *filterFlags) addTimes(cmd *cobra.Command) {
 	fs.StringVar(&f.until, "until", "", "only records before this `time`")
 }
 
-// reading calls work with the filter, and with a view of the log that lacks the records of --not.
-func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(context.Context, store.Store, store.Filter) error) error {
-	return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+// reading calls work with the log and the filter.
+func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(context.Context, *salvage.Store, store.Filter) error) error {
+	return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
 		filter, err := f.filter()
 		if err != nil {
 			return err
 		}
 		if err := f.check(); err != nil {
 			return err
-		}
-		if search := logsearch.New("", f.not); !search.IsZero() {
-			s = excludingStore{s, search}
 		}
 		defer f.printHint(cmd) // after the records, which would scroll it away
 		return work(ctx, s, filter)
@@ -68,6 +66,7 @@ func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(co
 // filter converts the flags to a store filter.
 func (f *filterFlags) filter() (store.Filter, error) {
 	filter := store.Filter{NodeNames: f.nodes, PeerNames: f.peers, Groups: f.groups, Text: f.text}
+	filter.Not = slices.DeleteFunc(slices.Clone(f.not), func(text string) bool { return text == "" })
 	now := time.Now()
 	var err error
 	filter.Since, err = parseWhen(f.since, now)

@@ -83,7 +83,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 	}
 	timeline, end := story.New(), int64(0)
 	timeline.OnDrop(choose)
-	if _, isExcluding := s.(excludingStore); isExcluding || isFiltered(&f) {
+	if isFiltered(&f) {
 		timeline.MarkFiltered()
 	}
 	readNames := sync.OnceValues(func() (map[zre.ID]string, error) { return namesOf(ctx, s) })
@@ -121,7 +121,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 
 // isFiltered reports whether f selects records by more than their time.
 func isFiltered(f *store.Filter) bool {
-	choices := len(f.NodeNames) + len(f.PeerNames) + len(f.Groups) + len(f.Events)
+	choices := len(f.NodeNames) + len(f.PeerNames) + len(f.Groups) + len(f.Events) + len(f.Not)
 	return choices > 0 || f.Text != "" || hidesConnections(f.Level)
 }
 

@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,8 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -50,7 +50,7 @@ all matching records, unless you pass --limit or --first.`,
 				limit = math.MaxInt
 				first = true
 			}
-			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
+			return which.reading(cmd, &from, func(ctx context.Context, s *salvage.Store, f store.Filter) error {
 				var err error
 				var more bool
 				unit := "records"
@@ -59,7 +59,12 @@ all matching records, unless you pass --limit or --first.`,
 					more, err = foldLog(ctx, s, f, limit, first, cmd.OutOrStdout())
 				} else {
 					out := form.printer(cmd.OutOrStdout())
-					more, err = eachRecord(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
+					scan := scanLast
+					if first {
+						f.Oldest = true
+						scan = scanFirst
+					}
+					more, err = scan(ctx, s, f, limit, out.page)
 					err = out.finish(err)
 				}
 				if more && err == nil {
@@ -76,99 +81,6 @@ all matching records, unless you pass --limit or --first.`,
 	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
 	addFold(cmd, &fold)
 	form.add(cmd)
-	return cmd
-}
-
-// eachRecord calls see for at most limit records, the first or the last ones by time, and
-// reports whether there are more.
-func eachRecord(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, see func(*store.Entry)) (more bool, err error) {
-	f.Oldest = first
-	if !first {
-		var from store.Cursor
-		if from, more, err = cursorOfLast(ctx, s, f, limit); err != nil || from.IsZero() {
-			return false, err
-		}
-		f.Oldest = true
-		f.After = store.Cursor{At: from.At, Seq: from.Seq - 1}
-	}
-	f.Limit = min(limit, math.MaxInt-1) + 1
-	n := 0
-	for e, err := range store.All(ctx, s, f) {
-		if err != nil {
-			return false, err
-		}
-		if n == limit {
-			return true, nil
-		}
-		see(&e)
-		n++
-	}
-	return more, nil
-}
-
-// cursorOfLast returns the cursor of the oldest of the last limit records, and whether older ones exist.
-// It keeps only one record in memory.
-func cursorOfLast(ctx context.Context, s store.Store, f store.Filter, limit int) (place store.Cursor, more bool, err error) {
-	f.Limit = limit + 1
-	n := 0
-	for e, err := range store.All(ctx, s, f) {
-		if err != nil {
-			return store.Cursor{}, false, err
-		}
-		if n == limit {
-			return place, true, nil
-		}
-		place = e.Place
-		n++
-	}
-	return place, false, nil
-}
-
-func newLogExport() *cobra.Command {
-	var from storeFlags
-	var which filterFlags
-	form := recordForm{json: true}
-	cmd := &cobra.Command{
-		Use:   "export [FILE]",
-		Short: "Export a stored log as JSON lines or CSV",
-		Long: `Write all records that match the filters, oldest first, to FILE or standard
-output, as one JSON object per line or as CSV. Records that arrive during the
-export are included. An existing FILE is replaced only when the export is
-complete, and never if it is a log, a key or other stored data.`,
-		Example: `  zyre log export --db mesh.db mesh.jsonl
-  zyre log export --db mesh.db --csv --since 7d week.csv
-  zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,
-		Args: cli.Paths(0, 1, "at most one FILE"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			form.json = !form.csv
-			toStdout := len(args) == 0 || args[0] == "-"
-			if !toStdout {
-				if err := outfile.Check(cmd, args[0], outfile.Other); err != nil {
-					return fmt.Errorf("%w\nFILE is the output; --db selects the log to export", err)
-				}
-			}
-			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
-				f.Oldest = true
-				write := func(w io.Writer) error {
-					out := form.printer(w)
-					for e, err := range store.All(ctx, s, f) {
-						if err != nil {
-							return out.finish(err)
-						}
-						out.record(&e.Record)
-					}
-					return out.flush()
-				}
-				if toStdout {
-					return write(cmd.OutOrStdout())
-				}
-				return disk.Save(args[0], 0o600, write)
-			})
-		},
-	}
-	from.add(cmd)
-	which.add(cmd)
-	cmd.Flags().BoolVar(&form.csv, "csv", false, "write CSV instead of JSON")
 	return cmd
 }
 
@@ -208,6 +120,14 @@ func (p *recordPrinter) record(r *zrelog.Record) {
 	}
 }
 
+// page prints records, and flushes them.
+func (p *recordPrinter) page(entries []store.Entry) error {
+	for i := range entries {
+		p.record(&entries[i].Record)
+	}
+	return p.flush()
+}
+
 // dayOf prints the date when it changes, because record lines show only the time.
 func (p *recordPrinter) dayOf(t time.Time) {
 	if day := t.Local().Format(time.DateOnly); day != p.day {
@@ -221,7 +141,7 @@ func (p *recordPrinter) finish(err error) error {
 	if errors.Is(err, store.ErrUnknownNode) {
 		return err // There is no result, not even the header of a table.
 	}
-	return errors.Join(err, p.flush())
+	return cmp.Or(err, p.flush())
 }
 
 func (p *recordPrinter) flush() error {

@@ -1,18 +1,13 @@
 package logcmd
 
 import (
-	"context"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
-
-// excludingBatch is the minimum number of records to read at once for --not.
-const excludingBatch = 1000
 
 // searchFlags select records by their text and attributes.
 type searchFlags struct {
@@ -41,27 +36,4 @@ func (f *searchFlags) check() error {
 		}
 	}
 	return nil
-}
-
-// excludingStore is a view of a log without the records that --not leaves out.
-type excludingStore struct {
-	store.Store
-	search logsearch.Search
-}
-
-// Query implements store.Store for store.All, which accepts short pages, but no empty one before the last.
-func (s excludingStore) Query(ctx context.Context, f store.Filter) (store.Page, error) {
-	limit := f.Most()
-	f.Limit = max(limit, excludingBatch)
-	for {
-		page, err := s.Store.Query(ctx, f)
-		if err != nil || len(page.Entries) == 0 {
-			return page, err
-		}
-		f.After = page.Entries[len(page.Entries)-1].Place
-		kept := slices.DeleteFunc(page.Entries, func(e store.Entry) bool { return !s.search.Matches(e.Text, e.Attrs) })
-		if len(kept) > 0 {
-			return store.Page{Entries: kept[:min(len(kept), limit)], More: page.More || len(kept) > limit}, nil
-		}
-	}
 }

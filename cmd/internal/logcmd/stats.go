@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -33,7 +34,7 @@ that they cover, the log's size, and how many records are known to be missing.`,
   zyre log stats --db mesh.db --json | jq .records`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+			return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
 				st, err := s.Stats(ctx)
 				if err != nil {
 					return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -85,8 +86,9 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	return nil, console.Usagef("no log specified: pass --db FILE (or set $%s) or --dsn DSN (or set $%s)", envLogDB, envLogDSN)
 }
 
-// reading opens the log read-only, calls work and closes the log.
-func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s store.Store) error) error {
+// reading opens the log read-only, calls work and closes the log. If the queries of work have skipped damaged
+// records, it returns a store.DamageError.
+func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s *salvage.Store) error) error {
 	log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
 	if err != nil {
 		return err
@@ -95,12 +97,16 @@ func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		return err
 	}
-	err = work(cmd.Context(), s)
+	intact := &salvage.Store{Store: s}
+	err = work(cmd.Context(), intact)
 	if errors.Is(err, store.ErrFilter) {
 		err = &console.UsageError{Err: err}
 	}
 	if errors.Is(err, store.ErrUnknownNode) {
 		err = fmt.Errorf(`%w; run "zyre log stats" to list the nodes`, err)
+	}
+	if damaged := intact.Damaged(); len(damaged) > 0 {
+		err = errors.Join(damaged, err)
 	}
 	return errors.Join(err, s.Close())
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 func newLogTrace() *cobra.Command {
@@ -34,7 +34,7 @@ to the problem. A name covers all runs of a node.`,
   zyre log trace A0F1 27B4E3 --db mesh.db --json`,
 		Args: cli.Wants(2, 2, "the two nodes A and B"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+			return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
 				times, err := which.filter()
 				if err != nil {
 					return err

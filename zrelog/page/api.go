@@ -19,20 +19,23 @@ import (
 //	about                 summary of the stored log
 //	mesh?at=&without=     the nodes and their states at that time (default: now); without is
 //	                      the ID of a node to ignore if it is missing, and may be repeated
-//	happenings?from=&to=&only=&text=
+//	happenings?from=&to=&only=&text=&timeout=&before=
 //	                      merged events, newest first; only is "problems", "log", or
 //	                      "notable", which omits the log lines below a warning
 //	health?from=&to=      the overall state of the mesh over time
 //	views?at=             the connectivity matrix
 //	shared                current services and shared maps
 //	figures?from=&to=     latency, message rate and losses over time
-//	entries?since=&until=&before=&after=&limit=&text=&level=&event=&status=&node=&peer=&group=
+//	entries?since=&until=&before=&after=&limit=&text=&not=&level=&event=&status=&node=&peer=&group=&timeout=
 //	                      raw records, newest first; before and after are keys of entries;
 //	                      node and peer are names, IDs or ID prefixes, and may be repeated;
 //	                      without event, STATUS records are omitted unless status=1
 //	series?from=&to=&steps=
 //	                      record counts and latency over time
 //	live?entries=0        server-sent events: mesh, and entries unless entries=0
+//
+// A search that reaches its timeout returns a stop, whose key continues it. A response that lacks
+// damaged records has the field damaged.
 
 // queryTimeout limits the duration of one query to the store.
 const queryTimeout = 20 * time.Second

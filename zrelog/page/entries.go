@@ -14,8 +14,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/sift"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -68,18 +68,13 @@ func withoutColors(attrs map[string]any) map[string]any {
 const maxEntries = 1000
 
 // entries handles a search of the raw records.
-func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
+func (p *Page) entries(_ context.Context, r *http.Request) (any, error) {
 	f, err := filterOf(r)
 	if err != nil {
 		return nil, err
 	}
-	not, err := exclusionsOf(r)
-	if err != nil {
-		return nil, err
-	}
-	page, err := sift.Query(ctx, f, logsearch.New("", not), func(ctx context.Context, f *store.Filter) (store.Page, error) {
-		return p.opt.Store.Query(ctx, *f)
-	})
+	s := &salvage.Store{Store: p.opt.Store}
+	page, err := scan(r.Context(), s, f)
 	if err != nil {
 		return nil, err
 	}
@@ -89,8 +84,13 @@ func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
 	out := struct {
 		Entries []entry `json:"entries"`
 		More    bool    `json:"more"`
+		Stop    *stop   `json:"stop,omitempty"`
+		Damaged *damage `json:"damaged,omitempty"`
 		Hint    string  `json:"hint,omitempty"`
-	}{make([]entry, 0, len(page.Entries)), page.More, logsearch.Hint(f.Text, not, "the Exclude field")}
+	}{
+		Entries: make([]entry, 0, len(page.Entries)), More: page.More, Stop: stopOf(page.Stop), Damaged: damageOf(s.Damaged()),
+		Hint: logsearch.Hint(f.Text, f.Not, "the Exclude field"),
+	}
 	for i := range page.Entries {
 		out.Entries = append(out.Entries, entryOf(&page.Entries[i]))
 	}
@@ -156,20 +156,9 @@ func filterOf(r *http.Request) (f store.Filter, err error) {
 		f.Groups = []string{s}
 	}
 	f.Text = r.FormValue("text")
-	return f, nil
-}
-
-func exclusionsOf(r *http.Request) ([]string, error) {
-	not := valuesOf(r, "not")
-	if len(not) > store.MaxChoices {
-		return nil, badRequest{fmt.Errorf("%d values of not, but the limit is %d", len(not), store.MaxChoices)}
-	}
-	for _, text := range not {
-		if err := (&store.Filter{Text: text}).Check(); err != nil {
-			return nil, err
-		}
-	}
-	return not, nil
+	f.Not = valuesOf(r, "not")
+	f.Timeout, err = timeoutOf(r)
+	return f, cmp.Or(err, f.Check())
 }
 
 // valuesOf returns the values of a repeated parameter that are not empty.

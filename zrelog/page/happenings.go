@@ -9,9 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // happening is one event on the page, which may combine many log lines.
@@ -78,13 +80,24 @@ func (p *Page) happenings(ctx context.Context, r *http.Request) (any, error) {
 		return nil, err
 	}
 	s := search{from: from, to: to, only: r.FormValue("only"), text: strings.TrimSpace(r.FormValue("text")), found: []happening{}}
+	s.timeout, err = timeoutOf(r)
+	if err != nil {
+		return nil, err
+	}
+	s.before, err = store.ParseCursor(r.FormValue("before"))
+	if err != nil {
+		return nil, err
+	}
+	db := &salvage.Store{Store: p.opt.Store}
 	if err = p.history.span(ctx, from, to, s.inMemory); err == nil {
-		err = s.inStore(ctx, p.opt.Store)
+		err = s.inStore(r.Context(), db)
 	}
 	return struct {
 		Happenings []happening `json:"happenings"`
 		More       bool        `json:"more"`
-	}{s.found, s.isCut}, err
+		Stop       *stop       `json:"stop,omitempty"`
+		Damaged    *damage     `json:"damaged,omitempty"`
+	}{s.found, s.isCut, stopOf(s.stop), damageOf(append(s.damaged, db.Damaged()...))}, err
 }
 
 // health returns the state of the mesh over time, and the number of log lines.
@@ -94,13 +107,15 @@ func (p *Page) health(ctx context.Context, r *http.Request) (any, error) {
 		return nil, err
 	}
 	out := struct {
-		From  int64     `json:"from"`
-		To    int64     `json:"to"`
-		Mesh  []stretch `json:"mesh"`
-		Marks []int64   `json:"marks"` // number of log lines in each step
+		From    int64     `json:"from"`
+		To      int64     `json:"to"`
+		Mesh    []stretch `json:"mesh"`
+		Marks   []int64   `json:"marks"` // number of log lines in each step
+		Damaged *damage   `json:"damaged,omitempty"`
 	}{From: from.UnixMilli(), To: to.UnixMilli(), Marks: make([]int64, marks)}
 	err = p.history.span(ctx, from, to, func(loaded *period) {
 		s := loaded.story
+		out.Damaged = damageOf(loaded.damageIn(from, to))
 		out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
 		if loaded.from.After(from) {
 			out.Mesh = slices.Insert(out.Mesh, 0, stretch{out.From, loaded.from.UnixMilli(), story.Unknown})
@@ -121,17 +136,19 @@ func (p *Page) views(ctx context.Context, r *http.Request) (any, error) {
 		return nil, err
 	}
 	out := struct {
-		Nodes []string `json:"nodes"`
-		Views []string `json:"views"` // connectivity matrix; see story.Story.Views
+		Nodes   []string `json:"nodes"`
+		Views   []string `json:"views"` // connectivity matrix; see story.Story.Views
+		Damaged *damage  `json:"damaged,omitempty"`
 	}{}
-	err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
+	err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, whole *period) {
+		out.Damaged = damageOf(whole.damaged)
 		var ids []zre.ID
 		for _, n := range s.Nodes() {
 			ids = append(ids, n.ID)
 		}
 		out.Nodes = texts(ids)
 		out.Views = s.Views(ids)
-		if _, paused := pauseAt(pauses, now.UnixMilli()); paused {
+		if _, paused := pauseAt(whole.story.Pauses(), now.UnixMilli()); paused {
 			out.Views = slices.Repeat([]string{strings.Repeat("-", len(ids))}, len(ids))
 		}
 	})
@@ -159,12 +176,14 @@ func (p *Page) figures(ctx context.Context, r *http.Request) (any, error) {
 		Messages []*float64 `json:"messages"` // per second
 		Lost     []int64    `json:"lost"`
 		Observed int64      `json:"observed"` // ms of this period during which the collector was running
+		Damaged  *damage    `json:"damaged,omitempty"`
 	}{
 		From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
 		RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),
 	}
 	err = p.history.span(ctx, from, to, func(loaded *period) {
 		s := loaded.story
+		out.Damaged = damageOf(loaded.damageIn(from, to))
 		now := p.opt.Now().UnixNano()
 		out.Observed = observed(s, from.UnixNano(), min(to.UnixNano(), now)).Milliseconds()
 		for _, a := range s.Samples() {

@@ -118,13 +118,13 @@ func (h *history) loadArchive(ctx context.Context, from, to time.Time) (*period,
 }
 
 // ask calls work with the story at a time. The zero time means now. work also gets the
-// pauses of the collector, including later ones.
-func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Story, now time.Time, pauses []story.Stretch)) error {
+// whole period, whose story includes the later pauses of the collector.
+func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Story, now time.Time, whole *period)) error {
 	if at.IsZero() {
 		now := h.opt.Now()
-		return h.span(ctx, now, now, func(p *period) { work(p.story, h.opt.Now(), p.story.Pauses()) })
+		return h.span(ctx, now, now, func(p *period) { work(p.story, h.opt.Now(), p) })
 	}
-	return h.span(ctx, at, at, func(p *period) { work(p.at(at), at, p.story.Pauses()) })
+	return h.span(ctx, at, at, func(p *period) { work(p.at(at), at, p) })
 }
 
 // span calls work with a period that covers the time from from to to.

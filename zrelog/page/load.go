@@ -5,12 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 )
 
 // load reads a period from the store. If until is zero or in the future, the period follows the present.
 func (h *history) load(ctx context.Context, from, until time.Time) (*period, error) {
-	s := h.opt.Store
+	s := &salvage.Store{Store: h.opt.Store}
 	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}, clocks: clocks{}, replays: &h.replays}
 	if until.Before(p.loadedAt) {
 		p.until = until
@@ -46,5 +47,6 @@ func (h *history) load(ctx context.Context, from, until time.Time) (*period, err
 	}
 	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c *story.Change) bool { return !kept(c) }))
 	p.limitStatus()
+	p.damaged = s.Damaged()
 	return p, nil
 }

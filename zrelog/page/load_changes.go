@@ -138,5 +138,9 @@ func compareChanges(a, b *storedChange) int {
 	if a.change.At != b.change.At {
 		return cmp.Compare(a.change.At, b.change.At)
 	}
-	return cmp.Or(cmp.Compare(a.place.At, b.place.At), cmp.Compare(a.place.Seq, b.place.Seq))
+	return comparePlaces(a.place, b.place)
+}
+
+func comparePlaces(a, b store.Cursor) int {
+	return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
 }

@@ -110,20 +110,22 @@ type meshView struct {
 	Observed  int64          `json:"observed"`          // ms of the last hour during which the collector was running
 	Self      string         `json:"self,omitempty"`    // ID of the collector
 	Stalled   int64          `json:"stalled,omitempty"` // since when writes to the store have been pending
+	Damaged   *damage        `json:"damaged,omitempty"`
 
 	unsettled bool // may change without new records
 }
 
 // view returns the mesh at a time. The zero time means now. It omits the dismissed nodes while they are missing.
 func (h *history) view(ctx context.Context, at time.Time, dismissed ...zre.ID) (v *meshView, err error) {
-	err = h.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
+	err = h.ask(ctx, at, func(s *story.Story, now time.Time, whole *period) {
 		v = viewOf(s, now, !at.IsZero(), dismissed)
 		v.Name = h.opt.Name
 		v.Live = at.IsZero()
 		if self := h.collector(); !self.IsZero() {
 			v.Self = self.String()
 		}
-		v.markPaused(pauses)
+		v.markPaused(whole.story.Pauses())
+		v.Damaged = damageOf(whole.damaged)
 		if v.Live && h.opt.Waiting != nil {
 			v.markStale(h.opt.Waiting())
 		}

@@ -36,11 +36,17 @@ type site struct {
 
 func serve(t *testing.T, opt Options) *site {
 	t.Helper()
+	return serveThrough(t, opt, func(s store.Store) store.Store { return s })
+}
+
+// serveThrough serves a page that reads a view of the store.
+func serveThrough(t *testing.T, opt Options, view func(store.Store) store.Store) *site {
+	t.Helper()
 	s, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	opt.Store, opt.Name, opt.Now = s, "collector", func() time.Time { return now }
+	opt.Store, opt.Name, opt.Now = view(s), "collector", func() time.Time { return now }
 	p := New(opt)
 	server := httptest.NewServer(p)
 	t.Cleanup(func() {

@@ -19,6 +19,7 @@ type period struct {
 	isCut    bool // from is later than requested, because there were too many records
 	// The story has all rows of log lines, and all other rows, from these times on.
 	linesFrom, eventsFrom int64
+	damaged               []store.Damage // the records that load has skipped
 
 	self     zre.ID
 	primed   int // number of changes that lead to the state at from
@@ -55,6 +56,11 @@ func (p *period) covers(from, to time.Time) bool {
 	}
 	middle := p.from.Add(p.end(p.loadedAt).Sub(p.from) / 2)
 	return !from.Before(p.from) || p.isCut && !to.Before(middle)
+}
+
+// damageIn returns the damage that overlaps the time from from to to.
+func (p *period) damageIn(from, to time.Time) []store.Damage {
+	return slices.DeleteFunc(slices.Clone(p.damaged), func(d store.Damage) bool { return d.To.Before(from) || d.From.After(to) })
 }
 
 // noteDropped records that the story no longer has a row.

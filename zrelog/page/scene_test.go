@@ -15,8 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/slowlog"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
@@ -31,6 +33,8 @@ const (
 	sceneLinesEnv = "ZYRE_PAGE_LINES"
 	// sceneFileEnv is the path of a new database to keep, instead of a temporary one.
 	sceneFileEnv = "ZYRE_PAGE_DB"
+	// sceneStepEnv is the number of records after which a search times out. The log is then also damaged.
+	sceneStepEnv = "ZYRE_PAGE_STEP"
 )
 
 const house = "attic boiler cam-north cam-south cellar-light door-back door-front doorbell freezer fridge garage garden-pump greenhouse hall " +
@@ -302,6 +306,16 @@ func (s *scene) storeMonth(t *testing.T, db *sqlite.Store, count int) {
 	s.say(2*time.Minute, 3, zrelog.Record{Level: zrelog.Error, Text: pythonStack})
 }
 
+// sceneStore applies sceneStepEnv to db.
+func sceneStore(db store.Store) store.Store {
+	step, _ := strconv.Atoi(os.Getenv(sceneStepEnv))
+	if step == 0 {
+		return db
+	}
+	from := time.Now().Add(-3 * time.Hour)
+	return &slowlog.Store{Store: db, Step: step, Damaged: []store.Damage{{From: from, To: from.Add(time.Minute), Records: 9}}}
+}
+
 // command performs a line of standard input.
 func (s *scene) command(t *testing.T, line string) {
 	t.Helper()
@@ -344,7 +358,7 @@ func TestScene(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	p := New(Options{Store: db, Shared: s.shared, Name: map[bool]string{true: collectorName, false: "test lab"}[n <= 40]})
+	p := New(Options{Store: sceneStore(db), Shared: s.shared, Name: map[bool]string{true: collectorName, false: "test lab"}[n <= 40]})
 	defer p.Close()
 	if i := slices.Index(s.names, collectorName); i >= 0 {
 		p.SetCollector(s.id(i))

@@ -35,9 +35,13 @@ type search struct {
 	from, to time.Time
 	only     string // see selects
 	text     string
+	timeout  time.Duration // for each filter; 0 means none
+	before   store.Cursor  // where an earlier request has stopped
 
-	found []happening
-	isCut bool // there may be older rows
+	found   []happening
+	isCut   bool           // there may be older rows, even if the search is continued
+	stop    *store.Stop    // the stored lines beyond it have not been searched
+	damaged []store.Damage // what the period lacks
 	// lacksLines is true if the period has only some of the requested time's lines, and lacksAll if
 	// it has none.
 	lacksLines, lacksAll bool
@@ -62,6 +66,7 @@ func (s *search) inMemory(p *period) {
 	s.isCut = s.only != "log" && p.eventsFrom > from
 	s.lacksLines = p.linesFrom > from
 	s.lacksAll = p.linesFrom > to
+	s.damaged = p.damageIn(s.from, s.to)
 	s.shown = map[lineKind][]story.Stretch{}
 	text := usertext.Fold(s.text)
 	for _, row := range slices.Backward(p.story.Rows()) {
@@ -119,7 +124,7 @@ func (s *search) filters() (all []store.Filter) {
 	for _, level := range levels {
 		f := store.Filter{
 			Since: s.from, Until: s.to.Add(time.Millisecond), Events: []zrelog.Event{zrelog.Text}, Level: level,
-			Text: withOpenEnd(s.text), Limit: searchBatch,
+			Text: withOpenEnd(s.text), Limit: searchBatch, After: s.before, Timeout: s.timeout,
 		}
 		if f.Check() != nil {
 			return nil // The store cannot search for it, for example because it has no words.
@@ -143,7 +148,7 @@ func withOpenEnd(text string) string {
 	return text + "*"
 }
 
-// inStore adds the rows of the stored lines that inMemory has missed.
+// inStore adds the rows of the stored lines that inMemory has missed. Like scan, it needs no deadline.
 func (s *search) inStore(ctx context.Context, db store.Store) error {
 	filters := s.filters()
 	if len(filters) == 0 {
@@ -159,13 +164,20 @@ func (s *search) inStore(ctx context.Context, db store.Store) error {
 			return err
 		}
 	}
+	maps.DeleteFunc(s.read, func(place store.Cursor, _ *storedChange) bool { return s.isBeyondStop(place) })
 	if len(s.read) > 0 {
 		s.addLines()
 	}
 	return nil
 }
 
-// readLines reads the latest lines that match f, until they are enough for a response.
+// isBeyondStop reports whether a place is left to the request that continues the search. All filters continue
+// from where the slowest has stopped.
+func (s *search) isBeyondStop(place store.Cursor) bool {
+	return s.stop != nil && comparePlaces(place, s.stop.Place) < 0
+}
+
+// readLines reads the latest lines that match f, until they are enough for a response or the search times out.
 func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) error {
 	kinds := map[lineKind]bool{}
 	lines, bytes := 0, 0
@@ -174,13 +186,12 @@ func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) 
 		maxLines = searchBatch // A live page asks for these after every update.
 	}
 	for lines < maxLines && bytes < maxSearchedBytes && len(kinds) <= maxHappenings {
-		page, err := db.Query(ctx, f)
+		page, err := scan(ctx, db, f)
 		if err != nil {
 			return err
 		}
 		for i := range page.Entries {
 			e := &page.Entries[i]
-			f.After = e.Place
 			lines++
 			bytes += len(e.Text)
 			if len(f.NodeNames) > 0 && !store.SameWords(e.Name, s.text) {
@@ -193,9 +204,14 @@ func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) 
 				s.read[e.Place] = &storedChange{arrival: arrival{change: c}, place: e.Place}
 			}
 		}
-		if !page.More {
+		if !page.More || s.isBeyondStop(page.Next()) {
 			return nil
 		}
+		if page.Stop != nil {
+			s.stop = page.Stop
+			return nil
+		}
+		f.After = page.Next()
 	}
 	s.isCut = true
 	return nil

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -18,11 +19,12 @@ const maxSteps = 1000
 
 // timeline contains counts over time, in equal steps.
 type timeline struct {
-	From   int64              `json:"from"`
-	Step   float64            `json:"step"`
-	Events map[string][]int64 `json:"events"` // counts by event, and in total
-	RTT    rttSeries          `json:"rtt"`
-	Lost   []int64            `json:"lost"`
+	From    int64              `json:"from"`
+	Step    float64            `json:"step"`
+	Events  map[string][]int64 `json:"events"` // counts by event, and in total
+	RTT     rttSeries          `json:"rtt"`
+	Lost    []int64            `json:"lost"`
+	Damaged *damage            `json:"damaged,omitempty"`
 }
 
 // rttSeries contains round-trip times in milliseconds; nil means unknown.
@@ -73,8 +75,9 @@ func loadTimeline(ctx context.Context, s store.Store, from, to time.Time, steps 
 		}
 		c.Lost[i] = bins[i].Lost
 	}
+	intact := &salvage.Store{Store: s}
 	within := func(ev zrelog.Event) ([][]store.Entry, error) {
-		page, err := s.Query(ctx, store.Filter{Since: from, Until: to, Events: []zrelog.Event{ev}, Limit: store.MaxLimit})
+		page, err := intact.Query(ctx, store.Filter{Since: from, Until: to, Events: []zrelog.Event{ev}, Limit: store.MaxLimit})
 		parts := make([][]store.Entry, steps)
 		for _, e := range page.Entries {
 			i := min(int(time.Duration(store.Filed(&e.Record)-from.UnixNano())/step), steps-1)
@@ -98,6 +101,7 @@ func loadTimeline(ctx context.Context, s store.Store, from, to time.Time, steps 
 			}
 		}
 	}
+	c.Damaged = damageOf(intact.Damaged())
 	return c, nil
 }
 

@@ -60,6 +60,19 @@ export interface Mesh {
   observed: number; // how much of the last hour the collector was running
   self?: string; // the ID of the collector
   stalled?: number; // since when writes to the database have been pending
+  damaged?: Damage;
+}
+
+// Damage spans the records that a response lacks because they cannot be read.
+export interface Damage {
+  from: number;
+  to: number;
+}
+
+// Stop is how far back a search had looked when it reached its timeout.
+export interface Stop {
+  key: string; // continues the search, in the parameter before
+  time: number;
 }
 
 export interface Happening {

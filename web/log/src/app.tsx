@@ -12,6 +12,7 @@ import { hostsOf, Nodes, tallies } from "./nodes";
 import type { Page } from "./page";
 import { byName, labels, offering, stored } from "./page";
 import { Player, spanFor } from "./player";
+import { Damaged } from "./progress";
 import { linkTo, navigate, useRoute, useTimeShown } from "./route";
 import { Offers } from "./shared";
 import { OverTime } from "./time";
@@ -171,6 +172,7 @@ export function App() {
               </select>
             )}
           </div>
+          {!isLog && !wide && shown !== "events" && <Damaged span={mesh.damaged} />}
           <div id="view" role="tabpanel" aria-labelledby={`tab-${shown}`}>
             {shown === "nodes" && <Nodes page={page} arrange={arrange} />}
             {shown === "contact" && <Contact page={page} />}

@@ -4,7 +4,10 @@ import { explain, get } from "./api";
 import { recordsLink, searchLink } from "./explore/links";
 import { Themes } from "./head";
 import { useAsked } from "./hooks";
+import type { Listing } from "./listing";
+import { identity, useListing } from "./listing";
 import type { Page } from "./page";
+import { Damaged, Progress } from "./progress";
 import { Sign } from "./signs";
 import { bytes, clock, count, day, glue, when } from "./words";
 
@@ -14,14 +17,6 @@ const only = [
 ] as const;
 
 const searchInterval = 3000; // a search queries the store, so new records repeat it at most this often, in ms
-
-interface Listing {
-  happenings: Happening[];
-  more: boolean; // older rows exist, or may exist
-  error?: Error;
-}
-
-const failed = (error: Error): Listing => ({ happenings: [], more: false, error });
 
 export function Events({
   page: p,
@@ -41,10 +36,13 @@ export function Events({
   const isSearch = text !== "" || kind !== "";
   const version = `${p.mesh.row} ${p.mesh.lines}`;
   const throttledVersion = useMemo(() => version, [isSearch ? Math.floor(p.live / searchInterval) : version]);
-  const list = useAsked<Listing>(`${kind} ${text} ${from} ${p.past ? to : throttledVersion}`, () => {
+  const { list, continuation } = useListing({
     // Ordinary log lines are left to the log view, unless they match a search.
-    const request = get<Listing>("happenings", { from, to, only: isSearch ? kind : "notable", text });
-    return isSearch ? request.catch(failed) : request;
+    query: { from, to, only: isSearch ? kind : "notable", text },
+    search: `${kind} ${text} ${p.span} ${p.past && to}`,
+    version: `${from} ${p.past || throttledVersion}`,
+    now: p.now,
+    showsErrors: isSearch,
   });
   const about = useAsked<About>(
     `${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`,
@@ -64,11 +62,12 @@ export function Events({
           ))}
         </div>
       </div>
+      <Damaged span={list?.damaged} />
       <div class="pane feed">
         {rows.map((r) => (
-          <Row key={r.id} row={r} page={p} hot={isOngoing(r, rows, p)} />
+          <Row key={identity(r)} row={r} page={p} hot={isOngoing(r, rows, p)} />
         ))}
-        {list && (isSearch || list.more) && (
+        {list && !list.stop && (isSearch || list.more) && (
           <p class="end">
             {coverage(list, isSearch, when(from, p.live))}{" "}
             <a class="link" href={searchLink(p, kind === "problems")}>
@@ -76,7 +75,7 @@ export function Events({
             </a>
           </p>
         )}
-        {list && !isSearch && !list.more && !rows.length && <p class="end">Nothing yet.</p>}
+        {list && !list.stop && !isSearch && !list.more && !rows.length && <p class="end">Nothing yet.</p>}
         {about && about.entries > 0 && (
           <p class="end">
             Stored since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines,{" "}
@@ -87,6 +86,7 @@ export function Events({
           Colors <Themes name="theme-2" />
         </div>
       </div>
+      <Progress of={continuation} now={p.live} />
     </aside>
   );
 }

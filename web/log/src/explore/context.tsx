@@ -1,8 +1,9 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Damaged, Progress, useContinuation } from "../progress";
 import { navigate } from "../route";
 import { Close } from "../signs";
 import type { Excerpt } from "./excerpt";
-import { loadAround } from "./excerpt";
+import { extend, loadAround } from "./excerpt";
 import type { Filter } from "./filter";
 import { logLines, logLink } from "./filter";
 import type { Anchor } from "./links";
@@ -63,12 +64,17 @@ function Surroundings({ filter, anchor }: Props) {
   };
   const { value, error, retry } = useLoaded((signal) => loadAround(query, anchor.around, signal), false);
   const [extended, setExtended] = useState<Excerpt>();
+  const continuation = useContinuation("", extended?.stop, async (_stop, signal) => {
+    if (extended) setExtended(await extend(extended, "older", signal));
+  });
   if (error) return <Failure error={error} retry={retry} />;
   if (!value) return <Loading />;
   const isStored = value.entries.some((entry) => entry.key === anchor.around);
   return (
     <>
       {!isStored && <p class="failure">This line is not in the log. It may have been pruned.</p>}
+      <Damaged span={(extended ?? value).damaged} />
+      <Progress of={continuation} now={Date.now()} />
       <List excerpt={extended ?? value} filter={filter} anchor={anchor.around} oldestFirst onExtend={setExtended}>
         <p class="notice">No older lines.</p>
       </List>

@@ -74,7 +74,7 @@ export function List({ excerpt, filter, anchor, oldestFirst, onExtend, onRead, c
   };
 
   const newerEnd = excerpt.newer && pager("newer");
-  const olderEnd = excerpt.older ? pager("older") : children;
+  const olderEnd = excerpt.older ? !excerpt.stop && pager("older") : children;
   const entries = oldestFirst ? excerpt.entries.toReversed() : excerpt.entries;
   return (
     <section class="entries" aria-label="Lines" ref={pane} onScroll={onRead} onPointerDown={onRead} onFocusIn={onRead}>

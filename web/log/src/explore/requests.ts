@@ -9,11 +9,17 @@ export interface Loaded<T> {
   value?: T; // the latest successful result
   error?: Error; // why the latest request failed
   retry(): void;
+  update(change: (value: T) => T): void;
 }
 
 // useLoaded calls load once, or repeatedly if polls is true. It does not poll in a hidden tab. It does after an
 // error, because an unknown node may appear. Unmounting aborts the request, which cancels its query in the store.
-export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, polls: boolean): Loaded<T> {
+// merge combines the current value with a new one.
+export function useLoaded<T>(
+  load: (signal: AbortSignal) => Promise<T>,
+  polls: boolean,
+  merge = (_earlier: T | undefined, fresh: T) => fresh,
+): Loaded<T> {
   const [state, setState] = useState<{ value?: T; error?: Error }>({});
   const [attempt, setAttempt] = useState(0);
   const latestLoad = useRef(load);
@@ -29,12 +35,12 @@ export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, polls: b
     };
     const request = async () => {
       const start = performance.now();
-      const result = await latestLoad.current(signal).then(
-        (value) => ({ value, error: undefined }),
-        (error: Error) => ({ error }),
+      const next = await latestLoad.current(signal).then(
+        (fresh) => (earlier?: T) => ({ value: merge(earlier, fresh) }),
+        (error: Error) => (earlier?: T) => ({ value: earlier, error }),
       );
       if (signal.aborted) return;
-      setState((before) => ({ ...before, ...result }));
+      setState(({ value }) => next(value));
       if (!polls) return;
       const rest = restFactor * (performance.now() - start);
       timer = window.setTimeout(poll, Math.min(Math.max(rest, minRest), maxRest));
@@ -50,5 +56,7 @@ export function useLoaded<T>(load: (signal: AbortSignal) => Promise<T>, polls: b
     setState(({ value }) => ({ value }));
     setAttempt(attempt + 1);
   };
-  return { ...state, retry };
+  const update = (change: (value: T) => T) =>
+    setState((before) => ({ ...before, value: before.value && change(before.value) }));
+  return { ...state, retry, update };
 }

@@ -1,12 +1,14 @@
 import { useState } from "preact/hooks";
+import { Damaged, Progress, useContinuation } from "../progress";
 import { count, plural } from "../words";
 import type { Excerpt } from "./excerpt";
-import { loadNewest, pageSize } from "./excerpt";
+import { loadNewest, loadOlder, pageSize, refreshed, withOlder } from "./excerpt";
 import type { Filter } from "./filter";
 import { logLink, queryOf } from "./filter";
 import { useShortcuts } from "./keys";
 import { List } from "./list";
 import { End, Failure, Loading } from "./notices";
+import type { Loaded } from "./requests";
 import { useLoaded } from "./requests";
 
 // Pause is what the user reads while new lines are held back.
@@ -28,14 +30,22 @@ function resumeLabel(unseen: number): string {
 
 // Results shows the lines that match one filter. now is the collector's time.
 //
-// To follow the log, it reloads the whole newest page. Asking only for what comes after the newest line would
-// miss late records, which are sorted in by their node's clock.
+// To follow the log, it reloads as much of the newest page as a short search finds. Asking only for what comes after
+// the newest line would miss late records, which are sorted in by their node's clock.
 export function Results({ filter, now }: { filter: Filter; now: number }) {
   const canFollow = filter.until === 0 || filter.until > now;
-  const newest = useLoaded((signal) => loadNewest(queryOf(filter, now), signal), canFollow);
+  const load = (signal: AbortSignal) => loadNewest(queryOf(filter, now), now, newest.value, signal);
+  const newest: Loaded<Excerpt> = useLoaded(load, canFollow, refreshed);
   const [pause, setPause] = useState<Pause>();
   const [resumes, setResumes] = useState(0); // each one starts a new list, at its top
   const shown = pause?.shown ?? newest.value;
+  const continuation = useContinuation("", shown?.stop, async (stop, signal) => {
+    if (!shown) return;
+    const page = await loadOlder(shown, signal);
+    const add = (excerpt: Excerpt) => (excerpt.stop?.key === stop.key ? withOlder(excerpt, page) : excerpt);
+    newest.update(add);
+    setPause((current) => current && { shown: add(current.shown), newest: add(current.newest) });
+  });
 
   const hold = () => {
     if (shown) setPause((earlier) => earlier ?? { shown, newest: shown });
@@ -44,7 +54,10 @@ export function Results({ filter, now }: { filter: Filter; now: number }) {
     setPause(undefined);
     setResumes(resumes + 1);
   };
-  const showExtended = (extended: Excerpt) => setPause((current) => current && { ...current, shown: extended });
+  const showExtended = (extended: Excerpt) => {
+    setPause((current) => current && { ...current, shown: extended });
+    continuation.restart();
+  };
   const toggle = pause ? resume : hold;
   const unseen = pause ? countUnseen(pause, newest.value) : 0;
   const canToggle = canFollow || unseen > 0; // the time range may have ended during a pause
@@ -56,7 +69,8 @@ export function Results({ filter, now }: { filter: Filter; now: number }) {
         {shown && (
           <p class="soft">
             {plural(shown.entries.length, "line")}
-            <span class="order">{shown.older || shown.newer ? " loaded" : ""}, newest first</span>
+            {shown.stop && " so far"}
+            <span class="order">{!shown.stop && (shown.older || shown.newer) && " loaded"}, newest first</span>
           </p>
         )}
         {logLink(filter) !== logLink({}) && (
@@ -81,13 +95,15 @@ export function Results({ filter, now }: { filter: Filter; now: number }) {
         </p>
       )}
       {newest.error && <Failure error={newest.error} retry={newest.retry} />}
+      <Damaged span={shown?.damaged} />
       {!shown && !newest.error && <Loading />}
-      {shown?.entries.length === 0 && <End filter={filter} isEmpty />}
+      {shown?.entries.length === 0 && !shown.stop && <End filter={filter} isEmpty />}
       {shown && shown.entries.length > 0 && (
         <List key={resumes} excerpt={shown} filter={filter} onRead={hold} onExtend={showExtended}>
           <End filter={filter} isEmpty={false} />
         </List>
       )}
+      <Progress of={continuation} now={now} />
     </>
   );
 }

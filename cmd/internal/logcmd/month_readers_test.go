@@ -60,7 +60,7 @@ func TestReadersAcceptCommonFormatsOfNames(t *testing.T) {
 func TestReadersPageOverExcludedRecords(t *testing.T) {
 	inEachStore(t, func(t *testing.T, log *testLog, s store.Store, p *plant) {
 		api := p.start(plantNode{name: "api"})
-		for _, text := range slices.Concat([]string{"order"}, slices.Repeat([]string{"healthz"}, 2*excludingBatch), []string{"order"}) {
+		for _, text := range slices.Concat([]string{"order"}, slices.Repeat([]string{"healthz"}, 2000), []string{"order"}) {
 			p.report(api, zrelog.Record{Text: text})
 		}
 		p.deliver(t, s, 1000)

@@ -9,9 +9,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // slowSource has 5000 records, and needs a second for each batch. Every thousandth has status=500.
 func slowSource(_ context.Context, f *store.Filter) (store.Page, error) {

@@ -156,3 +156,15 @@ func TestEveryViewReportsDamage(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchReportsDamageThatLoadingHasNotSeen(t *testing.T) {
+	slow := &slowlog.Store{}
+	slow.Before = func(_ context.Context, f *store.Filter) error {
+		if f.Text == "valve*" {
+			slow.Damaged = []store.Damage{{From: now, To: now}}
+		}
+		return nil
+	}
+	got := ask[result](serveSlow(t, slow), "/api/v1/happenings?text=valve&"+lastHour).Damaged
+	check.Equal(t, "the damage", got, &damage{now.UnixMilli(), now.UnixMilli()})
+}

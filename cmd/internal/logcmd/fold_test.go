@@ -122,9 +122,11 @@ func TestFoldAddsNoEventsToFilteredLines(t *testing.T) {
 		}
 	}
 	const want = "-- 2026-03-01 --\n12:00:00 gw: pump failed\n13:00:00 gw: valve stuck\n"
-	var out strings.Builder
-	if _, err := foldLog(t.Context(), s, store.Filter{Level: zrelog.Error}, 100, false, &out); err != nil || out.String() != want {
-		t.Errorf("got %q, %v; want %q", out.String(), err, want)
+	for _, f := range []store.Filter{{Level: zrelog.Error}, {Not: []string{"healthz"}}} {
+		var out strings.Builder
+		if _, err := foldLog(t.Context(), s, f, 100, false, &out); err != nil || out.String() != want {
+			t.Errorf("%+v: got %q, %v; want %q", f, out.String(), err, want)
+		}
 	}
 }
 

@@ -89,5 +89,15 @@ func ScopeOf(node *zyre.Node, who string) waitrule.Scope {
 	if hooks.Guard(node).Policy().IsReserved(who) {
 		return waitrule.AllNamed
 	}
-	return waitrule.Named
+	return ScopeOfOne(node, who)
+}
+
+// ScopeOfOne returns the scope of a command that picks one node for who. A full ID cannot become ambiguous, so
+// other nodes matter only with a roster: they may have a newer one, which removes the recipient.
+func ScopeOfOne(node *zyre.Node, who string) waitrule.Scope {
+	policy := hooks.Guard(node).Policy()
+	if _, notID := zyre.ParseID(who); notID != nil || policy.IsRoster() || policy.IsReserved(who) {
+		return waitrule.Named
+	}
+	return waitrule.One
 }

@@ -15,11 +15,11 @@ import (
 )
 
 // AwaitMember waits up to wait for FindNode to resolve who among the members of a group, and then for
-// QuietTime, because a second peer with that name would make it ambiguous.
+// the other nodes of ScopeOfOne.
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
-	return awaitFound(ctx, &Wait{Node: node, Time: wait, Scope: waitrule.Named}, out, who, find, resolve)
+	return awaitFound(ctx, &Wait{Node: node, Time: wait, Scope: ScopeOfOne(node, who)}, out, who, find, resolve)
 }
 
 // AwaitReaders is like AwaitMembers for the peers of FindReaders.

@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -74,8 +73,8 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	defer cancel()
 	warner.Go(func() { d.warnOfNamesake(ctx) })
 	for {
-		// Named allows for a second receiver with the same name. The first one may leave meanwhile.
-		w := lookup.Wait{Node: d.node, Time: d.ToTimeout, Scope: waitrule.Named, Audience: lookup.Called(d.node, d.To), IsHere: d.receives}
+		// The scope allows for a second receiver with the same name. The first one may leave meanwhile.
+		w := lookup.Wait{Node: d.node, Time: d.ToTimeout, Scope: lookup.ScopeOfOne(d.node, d.To), Audience: lookup.Called(d.node, d.To), IsHere: d.receives}
 		if err := cmp.Or(w.Run(ctx), ctx.Err()); err != nil {
 			return zyre.Peer{}, err
 		}

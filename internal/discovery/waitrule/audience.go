@@ -12,7 +12,7 @@ type Scope struct {
 
 // The scopes.
 var (
-	// One is for a command that needs any one recipient.
+	// One is for a command that needs any one recipient, or the node with a full ID.
 	One = Scope{}
 	// Named is for a command that names a node. A second node would make the name ambiguous.
 	Named = Scope{certain: true, newcomers: true}

@@ -28,6 +28,7 @@
 // remembered address from which nothing has arrived gets the shorter of --wait and 10 s.
 //
 // A command that addresses all recipients, or one by name, listens for 0.3 s for further nodes; "log write" does not.
+// Nor does a command for one full ID, unless a roster is in use, because another node may have a newer one.
 // If the round-trip time is 2 ms or more, as on Wi-Fi, a command for all recipients listens for at least 1.2 s,
 // because beacons may be lost.
 //

@@ -2,7 +2,6 @@ package zyre
 
 import (
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -20,11 +19,11 @@ type deferredWork struct {
 	finish bool
 	gossip bool            // pass queued commands to the relay
 	large  link.LargeWrite // a large whisper
-	pause  bool            // a subscription is falling behind: see readerPause
+	pause  func()          // waits for a subscription that is falling behind
 }
 
 func (a *deferredWork) isEmpty() bool {
-	hasFlag := a.beacons || a.wake || a.finish || a.gossip || a.pause
+	hasFlag := a.beacons || a.wake || a.finish || a.gossip || a.pause != nil
 	return !hasFlag && len(a.flush) == 0 && len(a.notes) == 0 && a.large == (link.LargeWrite{})
 }
 
@@ -86,8 +85,8 @@ func (n *Node) unlock() {
 		n.logLimiter.write(&a.notes[i])
 	}
 	a.large.Flush()
-	if a.pause {
-		time.Sleep(readerPause)
+	if a.pause != nil {
+		a.pause()
 	}
 	clear(a.flush)
 	clear(a.notes)

@@ -100,7 +100,8 @@ type origin struct {
 // Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
 // it is full, the oldest message is dropped and counted in [Publication.Dropped]. A full queue does not
 // block publishers or other subscriptions. However, the node slows down a large burst of messages so
-// that a fast reader can catch up. With the default limits, the delay is about 50 ms.
+// that a fast reader can catch up: one that takes about 250,000 messages or 250 MB a second. With the default
+// limits, a reader that has stopped causes a delay of about 50 ms.
 //
 // Topic messages never appear in [Node.Recv] or [Node.Events]. A program that uses only topics does
 // not have to call those methods, but should set Config.Discard, so that whispers and shouts from
@@ -376,12 +377,22 @@ func (s *Subscription) wakeReader() {
 	}
 }
 
-// push queues messages. It reports whether a reader was sleeping, and whether the caller should sleep
-// for readerPause.
+// push queues messages. It reports whether a reader was sleeping, and whether the caller should call
+// pause once it holds no lock.
 func (s *Subscription) push(run topic.Run, from *origin) (isAwaited, needsPause bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue.Push(run, len(from.topic), from)
 	s.wakeReader()
 	return s.readers > 0, s.queue.NeedsPause()
+}
+
+// pause gives a reader that is falling behind time to catch up.
+func (s *Subscription) pause() {
+	for needsPause := true; needsPause; {
+		time.Sleep(readerPause)
+		s.mu.Lock()
+		needsPause = s.queue.NeedsPause()
+		s.mu.Unlock()
+	}
 }

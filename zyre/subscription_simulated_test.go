@@ -209,3 +209,36 @@ func TestWatchPeers(t *testing.T) {
 		}
 	})
 }
+
+func TestABurstSlowsDownForAFastReader(t *testing.T) {
+	const count, perMillisecond = 40_000, 300
+	cfg := zyre.Config{Limits: zyre.Limits{SubscriptionMsgs: 16 << 10}}
+	withTopicHosts(t, cfg, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
+		s := sub.subscribe(t, "a")
+		for _, from := range []*topicHost{pub, sub} {
+			done := make(chan struct{})
+			time.AfterFunc(time.Second, func() {
+				defer close(done)
+				for range count {
+					if err := from.Publish(t.Context(), "a", make([]byte, 64)); err != nil {
+						t.Error(err)
+					}
+				}
+			})
+			received := 0
+			for m, err := range s.Messages(t.Context()) {
+				if err != nil || m.Dropped > 0 {
+					t.Errorf("after %d messages, %d were dropped: %v", received, m.Dropped, err)
+					break
+				}
+				if received++; received == count {
+					break
+				}
+				if received%perMillisecond == 0 {
+					time.Sleep(time.Millisecond)
+				}
+			}
+			<-done
+		}
+	})
+}

@@ -199,7 +199,7 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route, run topic.Run) {
 		s := subscriber.(*Subscription)
 		isAwaited, needsPause := s.push(run, from)
 		if needsPause {
-			t.n.mu.deferred.pause = true
+			t.n.mu.deferred.pause = s.pause
 		}
 		reads.publications += run.Count
 		reads.subscriber = &s.handoff

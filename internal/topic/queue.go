@@ -5,8 +5,12 @@ const (
 	minRing = 8
 	// maxIdleRing is the largest capacity that an empty Queue keeps.
 	maxIdleRing = 2048
-	// pauseStep is how many messages a backlog may grow between two pauses: see NeedsPause.
+	// pauseStep is the credit that one pause costs: see NeedsPause.
 	pauseStep = 1024
+	// creditBytes is the size that earns one credit. A smaller message earns one too.
+	creditBytes = 1024
+	// readBonus is how many times more credit a message earns when it is read than when it arrives.
+	readBonus = 3
 )
 
 // A Queue is the bounded queue of one subscription. When it is full, it drops its oldest messages and
@@ -23,9 +27,9 @@ type Queue[O any] struct {
 	bytes   int
 	dropped int // since the last Pop
 	counts  Counts
-	// pauseAt is the length at which NeedsPause next returns true. It is zero unless the reader has
-	// emptied the queue since the last drop.
-	pauseAt int
+
+	hasCaughtUp bool // the reader has emptied the queue since the last drop
+	credit      int  // for pauses; at most MaxMsgs
 }
 
 // Counts counts the messages that have left a Queue.
@@ -48,23 +52,42 @@ type entry[O any] struct {
 func (q *Queue[O]) Len() int { return q.msgs }
 
 // CaughtUp records that a reader has found the queue empty.
-func (q *Queue[O]) CaughtUp() { q.pauseAt = max(q.MaxMsgs/4, pauseStep) }
+func (q *Queue[O]) CaughtUp() {
+	q.hasCaughtUp = true
+	q.credit = 0
+}
 
-// NeedsPause reports whether the producer should pause for a moment, because a reader that has been
-// keeping up is falling behind. At ten million messages a second, a reader would otherwise lose messages
-// whenever it has to wait a few milliseconds for a CPU. A reader that is really too slow causes one
-// pause for each pauseStep messages that fit in the queue, and none after the first drop.
+// NeedsPause reports whether the producer should pause for a millisecond and then ask again, because a reader
+// that has been keeping up is falling behind. At ten million messages a second, a reader would otherwise lose
+// messages whenever it has to wait a few milliseconds for a CPU.
+//
+// Messages earn the pauses, mostly by being read. The producer therefore slows down to the pace of a reader that
+// takes at least 256 messages or KiB per pause. A slower reader only delays its first drop, and causes no
+// pauses after that.
 func (q *Queue[O]) NeedsPause() bool {
-	if q.pauseAt == 0 || q.msgs < q.pauseAt {
+	if !q.isLagging() || q.credit < pauseStep {
 		return false
 	}
-	q.pauseAt = q.msgs + pauseStep
+	q.credit -= pauseStep
 	return true
+}
+
+// isLagging reports whether a reader that has been keeping up has let a quarter of the queue fill.
+func (q *Queue[O]) isLagging() bool {
+	return q.hasCaughtUp && (q.msgs >= max(q.MaxMsgs/4, pauseStep) || q.bytes > max(q.MaxBytes/4, pauseStep*creditBytes))
+}
+
+// earn adds credit if the reader is lagging.
+func (q *Queue[O]) earn(credit int) {
+	if q.isLagging() {
+		q.credit = min(q.credit+credit, q.MaxMsgs)
+	}
 }
 
 // Push appends the messages of a run that is not empty, and whose topic has topicSize bytes. The queue
 // keeps the run's memory.
 func (q *Queue[O]) Push(run Run, topicSize int, origin O) {
+	q.earn(max(run.Count, run.Bytes/creditBytes))
 	q.msgs += run.Count
 	q.bytes += run.Bytes + run.Count*topicSize
 	for q.runs > 0 && q.isOverfull() { // before the ring grows, so that a full queue never does
@@ -86,7 +109,7 @@ func (q *Queue[O]) drop() {
 	q.removeOldest()
 	q.dropped++
 	q.counts.Dropped++
-	q.pauseAt = 0
+	q.hasCaughtUp = false
 }
 
 // Pop removes the oldest message, and returns it with the number of messages that were dropped just
@@ -96,6 +119,7 @@ func (q *Queue[O]) Pop() (payload []byte, origin O, dropped int) {
 	dropped = q.dropped
 	q.dropped = 0
 	q.counts.Popped++
+	q.earn(readBonus * max(1, len(payload)/creditBytes))
 	if q.msgs == 0 && len(q.ring) > maxIdleRing {
 		q.Clear()
 	}

@@ -79,7 +79,7 @@ func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
 	for q.Len() > 0 {
 		q.Pop()
 	}
-	wantPauses("has caught up", 2, 3, 4, 5, 6, 7, 8)
+	wantPauses("has caught up", 3, 4, 5, 6, 7, 8)
 	for q.Len() > 1 {
 		q.Pop()
 	}
@@ -87,6 +87,45 @@ func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
 	q = Queue[int]{MaxMsgs: pauseStep - 1, MaxBytes: 1}
 	q.CaughtUp()
 	wantPauses("has a short queue")
+}
+
+func TestPausesProtectOnlyAFastReader(t *testing.T) {
+	for _, c := range []struct {
+		size, burst, perPause int // the reader takes perPause messages during a pause, and none otherwise
+		isFast                bool
+	}{
+		{size: 64, burst: 500, perPause: 260, isFast: true},
+		{size: 64, burst: 500, perPause: 100},
+		{size: 64 << 10, burst: 1, perPause: 5, isFast: true},
+		{size: 64 << 10, burst: 1, perPause: 1},
+		{size: 64 << 10, burst: 1},
+	} {
+		q := Queue[int]{MaxMsgs: 16 << 10, MaxBytes: 16 << 20}
+		q.CaughtUp()
+		run := runOf(slices.Repeat([][]byte{make([]byte, c.size)}, c.burst)...)
+		pauses := 0
+		for range 2000 {
+			for q.Push(run, 0, 0); q.NeedsPause(); pauses++ {
+				for range min(c.perPause, q.Len()) {
+					q.Pop()
+				}
+			}
+		}
+		if dropped := q.TakeCounts().Dropped; (dropped == 0) != c.isFast || (!c.isFast && pauses > 50) {
+			t.Errorf("%+v: %d messages dropped, %d pauses", c, dropped, pauses)
+		}
+	}
+}
+
+func TestAHugeMessageCausesNoPauseForAnIdleReader(t *testing.T) {
+	q := Queue[int]{MaxMsgs: 16 << 10, MaxBytes: 4 << 20}
+	q.CaughtUp()
+	for range 2 {
+		if q.Push(runOf(make([]byte, 2<<20)), 0, 0); q.NeedsPause() {
+			t.Error("a reader that reads the connection itself would wait for itself")
+		}
+		q.Pop()
+	}
 }
 
 func TestQueueFreesItsMemory(t *testing.T) {

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-many bench-updates bench-large-update bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-lines bench-rsync bench-many bench-updates bench-large-update bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -70,6 +70,9 @@ bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compile
 
 bench-zenoh: ## compare the round trips of topics, whispers and Zenoh; needs a C compiler and micromamba (Linux)
 	interop/bench-zenoh.sh
+
+bench-lines: ## compare pub --lines, pipe and sub with Mosquitto's clients; OLD names a program to compare a whisper with (Linux)
+	interop/bench-lines.sh $(OLD)
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh

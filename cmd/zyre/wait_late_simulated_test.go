@@ -41,6 +41,7 @@ func TestEveryRecipientGetsEachMessageOnceAndInOrder(t *testing.T) {
 	}{
 		"shout": {"shout G m1", "", listen, "m1", "m1"},
 		"pub":   {"pub a m1", "", "sub a", "m1", "m1"},
+		"lines": {"pub a --lines", "m1\nm2\nm3\n", "sub a", "m1 m2 m3", "m1 m2 m3"},
 		"pipe": {
 			"pipe", shout("G", "m1") + shout("H", "m2") + shout("G", "m3") + request("whisper", `"peer":"bob","text":"m4"`) + shout("H", "m5"),
 			listen, "m1 m2 m3 m5", "m1 m2 m3 m4 m5",

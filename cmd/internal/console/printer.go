@@ -142,8 +142,10 @@ func (p *Printer) Quoted(frame []byte) string {
 	return strconv.Quote(string(frame))
 }
 
+const clockLayout = "15:04:05.000"
+
 // Clock returns the time of day for the start of a line.
-func (p *Printer) Clock() string { return p.Now().Format("15:04:05.000") }
+func (p *Printer) Clock() string { return p.Now().Format(clockLayout) }
 
 // detail returns the part of an event's line that follows the kind and the peer.
 func (p *Printer) detail(ev *zyre.Event) string {

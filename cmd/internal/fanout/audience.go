@@ -30,6 +30,9 @@ func (a Audience) Among(to hooks.Selection) []zyre.Peer {
 // Publish is like Send for a topic message. The node must have used topics before, and the caller must not
 // change payload afterwards.
 func (f *Fanout) Publish(ctx context.Context, topic string, payload []byte) error {
+	if !f.hasWork() { // This saves a burst the allocations of Send.
+		return f.node.Publish(ctx, topic, payload)
+	}
 	// The node holds the message for a member of this group until it knows that member's filters.
 	subscribers := Group(f.node, naming.TopicGroup)
 	return f.Send(ctx, subscribers, len(topic)+len(payload), func(ctx context.Context, to hooks.Selection) error {

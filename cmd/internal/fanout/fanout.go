@@ -154,6 +154,13 @@ func (f *Fanout) keep(m *message) {
 // isIdle reports whether nobody is expected or behind. The caller must hold mu.
 func (f *Fanout) isIdle() bool { return len(f.waits) == 0 && len(f.behind) == 0 }
 
+// hasWork is the opposite of isIdle, for a caller that does not hold mu.
+func (f *Fanout) hasWork() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return !f.isIdle()
+}
+
 // await waits for a condition that signal announces. The caller must hold mu, which is released meanwhile.
 func (f *Fanout) await(ctx context.Context, signal *clock.Signal, isMet func() bool) error {
 	for !isMet() {

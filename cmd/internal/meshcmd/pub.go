@@ -2,9 +2,11 @@ package meshcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,7 +27,10 @@ type publisher struct {
 	payload []byte
 	wait    time.Duration
 	stay    bool
+	lines   bool
+	stdin   io.Reader
 	stderr  io.Writer
+	isEmpty bool // the input of --lines has ended without a line
 }
 
 // NewPub returns the command "pub".
@@ -34,7 +39,7 @@ func NewPub() *cobra.Command {
 	var p publisher
 	cmd := &cobra.Command{
 		Use:   "pub TOPIC [TEXT...|-]",
-		Short: "Publish one message to a topic",
+		Short: "Publish a message, or each line of input, to a topic",
 		Long: `Wait for a subscriber, send one message to all subscribers of TOPIC, and exit.
 The command fails if no subscriber appears within --wait. The words of TEXT are
 joined by spaces; "-" sends standard input unchanged. Without TEXT, the message
@@ -44,10 +49,16 @@ The connected subscribers get the message first. The command then waits up to
 10 seconds for other nodes that it has discovered, and sends it to the
 subscribers among them. It names those that do not answer in a warning.
 
+With --lines, the command waits once, and then publishes each line of standard
+input as soon as it is read, without its LF or CRLF. If a line is too large or
+has no subscriber, the command continues, and fails at the end.
+
 With --stay, the command does not wait for a subscriber. It runs until you stop
-it, and retains the message: subscribers that start later also receive it.`,
+it, and retains the message or the latest line: subscribers that start later
+also receive it.`,
 		Example: `  zyre pub home/kitchen/temperature 21.5
   zyre pub home/door/camera - < snapshot.jpg
+  seq 1000 | zyre pub counter --lines
   zyre pub home/mode away --stay`,
 		Args: cli.Wants(1, -1, "TOPIC [TEXT...|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,7 +75,7 @@ it, and retains the message: subscribers that start later also receive it.`,
 			if err := flags.WithNode(cmd, p.publish); err != nil {
 				return err
 			}
-			if flags.Delivery.IsUnused() {
+			if flags.Delivery.IsUnused() && !p.isEmpty {
 				return fmt.Errorf("no subscriber of %q received the message: they have left, or do not accept one this large", p.topic)
 			}
 			return nil
@@ -72,6 +83,7 @@ it, and retains the message: subscribers that start later also receive it.`,
 	}
 	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the first subscriber")
 	cmd.Flags().BoolVar(&p.stay, "stay", false, "keep running, and retain the message for later subscribers")
+	cmd.Flags().BoolVar(&p.lines, "lines", false, "publish each line of standard input as one message")
 	flags.Add(cmd)
 	return cmd
 }
@@ -84,6 +96,13 @@ func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
 	}
 	if p.wait < 0 {
 		return console.Usagef("--wait %v: must not be negative", p.wait)
+	}
+	if p.lines {
+		p.stdin = cmd.InOrStdin()
+		if len(args) > 1 && !slices.Equal(args[1:], []string{"-"}) {
+			return console.Usagef("--lines reads standard input, and cannot be combined with TEXT")
+		}
+		return nil
 	}
 	p.payload, err = cli.Content(cmd, args[1:])
 	if err != nil {
@@ -106,6 +125,9 @@ func (p *publisher) publish(ctx context.Context, node *zyre.Node, out *console.P
 	}
 	all := fanout.New(node, p.stderr)
 	all.Expect(w, func() string { return lookup.UnreachableSubscribers(node) })
+	if p.lines {
+		return errors.Join(p.publishLines(ctx, node, all, out), finish(ctx, all, nil))
+	}
 	err := all.Publish(ctx, p.topic, p.payload)
 	if err == nil {
 		out.Object(jsonPublished{Type: "SENT", Topic: p.topic})
@@ -119,6 +141,9 @@ func (p *publisher) retain(ctx context.Context, node *zyre.Node, out *console.Pr
 	// Unlike PublishRetained, this waits for newer rules if the node has just started with old ones.
 	if err := hooks.Guard(node).CheckOwnTopic(ctx, p.topic); err != nil {
 		return err
+	}
+	if p.lines {
+		return p.retainLines(ctx, node, out)
 	}
 	if err := node.PublishRetained(p.topic, p.payload); err != nil {
 		return err
@@ -144,9 +169,10 @@ func isPiped(stdin io.Reader) bool {
 	return err == nil && info.Mode()&os.ModeCharDevice == 0
 }
 
-// jsonPublished is the line of --json for the published message.
+// jsonPublished is the line of --json for the published message, or for all lines.
 type jsonPublished struct {
 	Type     string `json:"type"`
 	Topic    string `json:"topic"`
 	Retained bool   `json:"retained,omitempty"`
+	Lines    *int   `json:"lines,omitempty"` // with --lines, how many were published
 }

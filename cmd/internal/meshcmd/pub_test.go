@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -63,6 +62,7 @@ func TestUsage(t *testing.T) {
 	}{
 		"pub a/+ x":            {2, "wildcards"},
 		"pub a x --wait -1s":   {2, "negative"},
+		"pub a x --lines":      {2, "cannot be combined with TEXT"},
 		"sub":                  {2, "in quotes"},
 		"sub a a/#/b":          {2, "last level"},
 		"sub a --count -1":     {2, "negative"},
@@ -104,22 +104,20 @@ func TestPubFailsIfNoSubscriberAcceptsTheMessage(t *testing.T) {
 		t.Fatal(err)
 	}
 	large := strings.Repeat("x", 2<<20)
-	code, _, stderr := clitest.Execute(t, large, clitest.OnLoopback(strconv.Itoa(port), "pub", "t", "-", "--wait", "1m")...)
-	if code != 1 || !strings.Contains(stderr, `no subscriber of "t" received the message`) {
-		t.Errorf("exit code %d: %s", code, stderr)
+	for _, input := range []string{"-", "--lines"} {
+		code, _, stderr := clitest.Execute(t, large, clitest.OnLoopback(strconv.Itoa(port), "pub", "t", input, "--wait", "1m")...)
+		if code != 1 || !strings.Contains(stderr, `no subscriber of "t" received the message`) {
+			t.Errorf("%s: exit code %d: %s", input, code, stderr)
+		}
 	}
 }
 
 func TestSubWarnsAboutAGap(t *testing.T) {
 	t.Parallel()
 	for _, isAfterGap := range []bool{false, true} {
-		var stdout, stderr strings.Builder
-		out := console.NewPrinter(&stdout, false)
+		var stderr strings.Builder
 		s := subscriber{stderr: &stderr}
-		s.print(nil, out, &zyre.Publication{Topic: "t", Name: "ann", AfterGap: isAfterGap})
-		if err := out.Flush(); err != nil || !strings.Contains(stdout.String(), "MESSAGE ann") {
-			t.Errorf("printed %q: %v", &stdout, err)
-		}
+		s.warnOfLoss(&zyre.Publication{Topic: "t", Name: "ann", AfterGap: isAfterGap})
 		if hasWarned := strings.Contains(stderr.String(), "messages from ann"); hasWarned != isAfterGap {
 			t.Errorf("AfterGap is %v, and standard error has %q", isAfterGap, &stderr)
 		}

@@ -15,6 +15,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// fileQueueLength is the subscription's limit if the output is a regular file. Nobody pauses such an output, so
+// the queue fills only while the disk or the CPU is busy. The node then slows down for up to a second.
+const fileQueueLength = 1 << 20
+
 // subscriber contains the arguments of "sub".
 type subscriber struct {
 	filters  []string
@@ -51,6 +55,9 @@ output is so slow that messages are dropped, the exit code is 1.`,
 			s.stderr = cmd.ErrOrStderr()
 			if err := s.check(); err != nil {
 				return err
+			}
+			if file := console.FileOf(cmd.OutOrStdout()); file != nil && lifecycle.IsRegularFile(file) {
+				flags.Limits.SubscriptionMsgs = fileQueueLength
 			}
 			return flags.WithNode(cmd, s.run)
 		},
@@ -102,6 +109,9 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 // follow prints messages until the subscription ends, or --count is reached. It returns an error if
 // the subscription has dropped messages before that.
 func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *console.Printer) error {
+	lines := newSpool(out)
+	defer lines.wait()
+	format := console.NewMessageFormat(node, out)
 	printed := 0
 	dropped := 0
 	for m, err := range sub.Messages(context.Background()) {
@@ -109,8 +119,11 @@ func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *consol
 			break
 		}
 		dropped += m.Dropped
-		s.print(node, out, &m)
-		_ = out.Flush() // The stream stops the command, and counts the remaining lines.
+		if !out.JSON && (m.Dropped > 0 || m.AfterGap) {
+			lines.wait() // The warning belongs between two lines.
+			s.warnOfLoss(&m)
+		}
+		lines.add(format.Line(&m))
 		if printed++; printed == s.count {
 			break
 		}
@@ -118,17 +131,12 @@ func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *consol
 	return lifecycle.Undelivered(dropped, "the output was too slow: read it faster, or redirect it to a file")
 }
 
-func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {
-	if out.JSON {
-		out.Object(console.JSONMessageOf(node, m))
-		return
-	}
+// warnOfLoss reports the messages that are missing before m.
+func (s *subscriber) warnOfLoss(m *zyre.Publication) {
 	if m.Dropped > 0 {
 		fmt.Fprintf(s.stderr, "zyre: dropped %s, because the output is too slow\n", console.Count(m.Dropped, "message"))
 	}
-	publisher := console.NameWithID(m.Name, m.Peer)
 	if m.AfterGap {
-		fmt.Fprintf(s.stderr, "zyre: messages from %s may be missing, because the connection to it was lost\n", publisher)
+		fmt.Fprintf(s.stderr, "zyre: messages from %s may be missing, because the connection to it was lost\n", console.NameWithID(m.Name, m.Peer))
 	}
-	out.Linef("%s MESSAGE %s %s %s", out.Clock(), publisher, console.Escape(m.Topic), out.Quoted(m.Payload))
 }

@@ -3,7 +3,6 @@ package meshcmd
 import (
 	"context"
 	"errors"
-	"io"
 	"strings"
 	"testing"
 
@@ -40,9 +39,13 @@ func subscribeToBurst(t *testing.T, queue, count int) (printed int, err error) {
 		}
 		end()
 	}}
-	s := subscriber{filters: []string{"a"}, count: count, stderr: io.Discard, shutdown: new(lifecycle.Shutdown)}
+	var stderr strings.Builder
+	s := subscriber{filters: []string{"a"}, count: count, stderr: &stderr, shutdown: new(lifecycle.Shutdown)}
 	err = s.run(s.shutdown.Begin(ctx), node, console.NewPrinter(stdout, false))
 	err = errors.Join(err, s.shutdown.Finish(func() error { return lifecycle.Quit(node) }))
+	if hasWarned := strings.Contains(stderr.String(), "zyre: dropped"); hasWarned != (err != nil) {
+		t.Errorf("the error is %v, and standard error has %q", err, &stderr)
+	}
 	return strings.Count(stdout.String(), " MESSAGE "), err
 }
 

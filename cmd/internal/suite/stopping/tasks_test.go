@@ -35,6 +35,7 @@ var tasks = []row{
 	{name: "whisper", args: "whisper bob - --wait 60s", peers: []string{listener}, input: true, done: endArrived},
 	{name: "shout", args: "shout CHAT - --wait 60s", peers: []string{listener}, input: true, done: endArrived},
 	{name: "pub", args: "pub t - --wait 60s", peers: []string{"exec zyre sub t >sink"}, input: true, done: endArrived},
+	{name: "pub --lines", args: "pub t --lines --wait 60s", peers: []string{"exec zyre sub t >sink"}, input: true, begun: "grep START sink", done: "grep START sink"},
 	{
 		name: "post", args: "post @job - --wait 60s", peers: []string{"exec zyre inbox --service job --box box.db >sink"},
 		input: true, done: endArrived + " || zyre letters ls | grep job", twice: harmless,

@@ -1,11 +1,9 @@
 package zyre
 
-import "time"
-
 // PauseNextCaller makes the next goroutine that does deferred work sleep for a millisecond afterwards,
 // as if the system had preempted it during a write.
 func PauseNextCaller(n *Node) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.mu.deferred.pause = func() { time.Sleep(readerPause) }
+	n.mu.deferred.pause = new(Subscription).pause
 }

@@ -130,6 +130,20 @@ func TestFoldAddsNoEventsToFilteredLines(t *testing.T) {
 	}
 }
 
+func TestFoldShowsAJoinWhoseLeaveIsExcluded(t *testing.T) {
+	var s onePage
+	for i, event := range []zrelog.Event{zrelog.Enter, zrelog.Join, zrelog.Join} {
+		at := time.Date(2026, 3, 1, 12+i, 0, 0, 0, time.Local).UnixNano()
+		r := zrelog.Record{Time: at, Received: at, Node: zre.ID{1}, Peer: zre.ID{2}, Event: event, Text: "pump", Group: "POND"}
+		s.entries = append(s.entries, store.Entry{Record: r})
+	}
+	var out strings.Builder
+	_, err := foldLog(t.Context(), s, store.Filter{Not: []string{"maintenance"}}, 100, false, &out)
+	if err != nil || strings.Count(out.String(), "POND") != 2 {
+		t.Errorf("got %q, %v; want both joins", out.String(), err)
+	}
+}
+
 func TestTailPrintsARowAgainWhenItsLinesDiffer(t *testing.T) {
 	var out strings.Builder
 	p := newFoldFollower(newFoldPrinter(console.NewPrinter(&out, false), console.PaletteOf(&out)), 0, false)

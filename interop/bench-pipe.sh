@@ -64,7 +64,10 @@ measure() {
 	[[ $2 == tested ]] || discard "$2"
 	used=$(cpu "${pid[tested]}") began=$(now)
 	cat "$dir/run/requests" >&"${input[$2]}" &
-	seen=$(timeout 60 grep -F -c -m "$1" "$5" <&"${output[tested]}")
+	if ! seen=$(timeout 300 grep -F -c -m "$1" "$5" <&"${output[tested]}"); then
+		echo "bench-pipe: $row has not finished with the $side program: $(<"$dir/errors")" >&2
+		exit 1
+	fi
 	awk "BEGIN { print ($(now) - $began) / $seen }" >>"$dir/$row $side time"
 	awk "BEGIN { print ($(cpu "${pid[tested]}") - $used) / $seen }" >>"$dir/$row $side cpu"
 }

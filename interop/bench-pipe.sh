@@ -8,7 +8,7 @@
 set -euo pipefail
 declare -A programs=([old]=${1:?usage: interop/bench-pipe.sh OLD-PROGRAM NEW-PROGRAM [ROW…]} [new]=$2)
 rows=("${@:3}")
-((${#rows[@]})) || rows=(publish publish-64k publish-json whisper shout map.set log call post post-offline message message-64k event)
+((${#rows[@]})) || rows=(publish publish-64k publish-base64 publish-json whisper shout map.set log call post post-offline message message-64k event)
 dir=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
 export ZYRE_INTERFACE=lo ZYRE_PORT=$((20000 + $$ % 10000)) HOME=$dir XDG_CONFIG_HOME=$dir LC_ALL=C
@@ -91,6 +91,7 @@ run_row() {
 	case $row in
 	publish) send 100000 publish "\"topic\":\"t\",\"text\":\"$small\"" ;;
 	publish-64k) send 1000 publish "\"topic\":\"t\",\"text\":\"$large\"" ;;
+	publish-base64) send 1000 publish "\"topic\":\"t\",\"body64\":\"$(head -c 65536 /dev/urandom | base64 -w 0)\"" ;;
 	publish-json) send 1000 publish "\"topic\":\"t\",\"text\":\"$json\"" ;;
 	whisper) send 50000 whisper "\"peer\":\"other\",\"text\":\"$small\"" ;;
 	shout) send 50000 shout "\"group\":\"g\",\"text\":\"$small\"" ;;

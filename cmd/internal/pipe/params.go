@@ -22,6 +22,26 @@ const maxSeconds = 10 * 365 * 24 * 60 * 60
 type body struct {
 	Text   *string `json:"text,omitempty"`
 	Body64 *string `json:"body64,omitempty"`
+
+	scanned []byte // the content, if storeContent has decoded it; its field then points to an empty string
+}
+
+// storeContent decodes the string "text" or "body64" straight from the line, and reports whether it could. A
+// second copy would double the garbage collections, which dominate the cost of large messages.
+func (b *body) storeContent(f *field) bool {
+	if string(f.name) == "text" {
+		b.Text = new(string)
+		b.scanned = f.appendText(nil)
+		return true
+	}
+	b.Body64 = new(string)
+	encoded := f.value[1 : len(f.value)-1]
+	if bytes.IndexByte(encoded, '\\') >= 0 {
+		encoded = f.appendText(nil)
+	}
+	var err error
+	b.scanned, err = base64.StdEncoding.AppendDecode(nil, encoded)
+	return err == nil
 }
 
 // newBody uses text if possible, and base64 for invalid UTF-8 or for control characters, which JSON
@@ -38,6 +58,8 @@ func (b body) bytes() ([]byte, error) {
 	switch {
 	case b.Text != nil && b.Body64 != nil:
 		return nil, errorf(codeParams, "pass either text or body64, not both")
+	case b.scanned != nil:
+		return b.scanned, nil
 	case b.Text != nil:
 		return []byte(*b.Text), nil
 	case b.Body64 == nil:
@@ -132,17 +154,24 @@ func shapeOf(t reflect.Type) *shape {
 // struct zero.
 func (s *shape) fill(params reflect.Value, fields []field) bool {
 	for i := range fields {
-		index, ok := s.index[string(fields[i].name)]
-		if ok {
-			target := params.FieldByIndex(index)
-			ok = target.IsZero() && fields[i].store(target.Addr().Interface())
-		}
-		if !ok {
+		if !s.store(params, &fields[i]) {
 			params.SetZero()
 			return false
 		}
 	}
 	return true
+}
+
+func (s *shape) store(params reflect.Value, f *field) bool {
+	index, isKnown := s.index[string(f.name)]
+	if !isKnown || !params.FieldByIndex(index).IsZero() {
+		return false
+	}
+	b, hasBody := params.Addr().Interface().(interface{ storeContent(*field) bool })
+	if isContent := string(f.name) == "text" || string(f.name) == "body64"; hasBody && isContent && f.isString() {
+		return b.storeContent(f)
+	}
+	return f.store(params.FieldByIndex(index).Addr().Interface())
 }
 
 // decode fills the struct that params points to, and does not retain text. It rejects unknown fields, which are

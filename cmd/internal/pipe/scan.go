@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"math/bits"
-	"strings"
+	"slices"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -163,32 +163,38 @@ func codeUnit(text []byte) (unit rune) {
 
 func (f *field) isString() bool { return f.value[0] == '"' }
 
-// text decodes a string. Like encoding/json, it replaces an unpaired surrogate with U+FFFD.
+// text decodes a string.
 func (f *field) text() string {
+	var buffer [64]byte
+	return string(f.appendText(buffer[:0]))
+}
+
+// appendText decodes a string. Like encoding/json, it replaces an unpaired surrogate with U+FFFD.
+func (f *field) appendText(text []byte) []byte {
 	rest := f.value[1 : len(f.value)-1]
-	var text strings.Builder
-	text.Grow(len(rest))
-	for {
-		plain := bytes.IndexByte(rest, '\\')
-		if plain < 0 {
-			text.Write(rest)
-			return text.String()
-		}
-		text.Write(rest[:plain])
-		rest = rest[plain:]
-		if c := unescaped[rest[1]]; c != 0 {
-			text.WriteByte(c)
-			rest = rest[2:]
-			continue
-		}
-		r := codeUnit(rest)
-		rest = rest[codeUnitSize:]
-		if pair := utf16.DecodeRune(r, codeUnit(rest)); pair != utf8.RuneError {
-			r = pair
-			rest = rest[codeUnitSize:]
-		}
-		text.WriteRune(r)
+	if bytes.IndexByte(rest, '\\') < 0 {
+		return append(text, rest...)
 	}
+	text = slices.Grow(text, len(rest))
+	for len(rest) > 0 {
+		switch {
+		case rest[0] != '\\':
+			text = append(text, rest[0])
+			rest = rest[1:]
+		case rest[1] != 'u':
+			text = append(text, unescaped[rest[1]])
+			rest = rest[2:]
+		default:
+			r := codeUnit(rest)
+			rest = rest[codeUnitSize:]
+			if pair := utf16.DecodeRune(r, codeUnit(rest)); pair != utf8.RuneError {
+				r = pair
+				rest = rest[codeUnitSize:]
+			}
+			text = utf8.AppendRune(text, r)
+		}
+	}
+	return text
 }
 
 // decoded returns what a json.Decoder with UseNumber stores in an empty interface.
@@ -220,9 +226,6 @@ func (f *field) store(target any) (ok bool) {
 		if ok = f.isString(); ok {
 			*target = f.text()
 		}
-	case **string:
-		*target = new(string)
-		ok = f.store(*target)
 	case *bool:
 		*target, ok = f.decoded().(bool)
 	case *map[string]any:

@@ -16,6 +16,7 @@ var ordinaryLines = []string{
 	`{"params":{"text":"\"\\\/\b\f\n\r\t\u00e9\uFEFF \ud83d\ude00 \ud83d \ude00\ud83d\u0041"},"method":"l\u006fg","id":"\n","jsonrpc":"2.0"}`,
 	`{"jsonrpc":"2.0","id":null,"method":"log","params":{"attrs":{"a":{"b":1},"a":{"c":null,"d":{ }},"e":"","f":true,"g":false,"h":0.5}}}`,
 	`{"jsonrpc":"2.0","id":7,"result":{"text":"","timeout":2}}`,
+	`{"jsonrpc":"2.0","id":7,"result":{"body64":"AP\/\/AA==","text":null}}`,
 }
 
 var unusualLines = []string{
@@ -31,6 +32,8 @@ var unusualLines = []string{
 	`{"jsonrpc":"2.0","method":"m","params":{"retain":"true"}}`,
 	`{"jsonrpc":"2.0","method":"m","params":{"attrs":1}}`,
 	`{"jsonrpc":"2.0","method":"m","params":{"text":1}}`,
+	`{"jsonrpc":"2.0","method":"m","params":{"text":"","body64":"AA=="}}`,
+	`{"jsonrpc":"2.0","method":"m","params":{"text":"a","text":""}}`,
 	`{"jsonrpc":"2.0","method":1}`,
 	`{"method":"m"}`,
 }
@@ -65,9 +68,19 @@ func compareParsers(t *testing.T, line []byte) {
 	var gotParams, wantParams everyParams
 	gotErr := decode(content, fields, &gotParams)
 	wantErr := decode(content, nil, &wantParams)
+	if got, want := takeContent(&gotParams.body), takeContent(&wantParams.body); got != want {
+		t.Fatalf("%q: the body is %s, want %s", line, got, want)
+	}
 	if !reflect.DeepEqual(gotErr, wantErr) || !reflect.DeepEqual(gotParams, wantParams) {
 		t.Fatalf("%q: got %+v, %v; want %+v, %v", line, gotParams, gotErr, wantParams, wantErr)
 	}
+}
+
+// takeContent describes the content of a body, and resets it.
+func takeContent(b *body) string {
+	content, err := b.bytes()
+	*b = body{}
+	return fmt.Sprintf("%q, %v", content, err)
 }
 
 func FuzzParsersAgree(f *testing.F) {

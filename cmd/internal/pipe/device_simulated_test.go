@@ -58,7 +58,7 @@ func TestTopics(t *testing.T) {
 		bob.want(`"method":"message"`, `"type":"MESSAGE","topic":"a/b"`, `"name":"ann","text":"early"`)
 		bob.ask("unsubscribe", `"filter":"a/#"`, `"result":{}`)
 		ann.ask("publish", `"topic":"a/b","body64":"AP8="`, `"result":{}`)
-		bob.want(`"method":"message"`, `"body64":"AP8="`)
+		bob.want(`{"jsonrpc":"2.0","method":"message","params":{"type":"MESSAGE"`, `"body64":"AP8="}}`+"\n")
 		bob.ask("unsubscribe", `"filter":"a/+"`, `"result":{}`)
 		bob.ask("unsubscribe", `"filter":"other"`, `"result":{}`)
 		bob.wantNone(`"message"`)

@@ -1,7 +1,9 @@
 package pipe
 
 import (
+	"bytes"
 	"context"
+	"io"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -117,9 +119,12 @@ func (s *session) unsubscribe(p filterParams) (task, error) {
 // forwardMessages sends messages to the client until the node is closed. While the client is slow,
 // the subscription drops the oldest ones, and counts them in the next.
 func (s *session) forwardMessages(sub *zyre.Subscription) error {
+	const before, after = `{"jsonrpc":"2.0","method":"message","params":`, "}\n"
+	format := console.NewMessageFormat(s.node, console.NewPrinter(io.Discard, true))
 	for m, err := range sub.Messages(context.Background()) {
 		if err == nil {
-			s.out.sendMessage(encodeRequest(nil, "message", console.JSONMessageOf(s.node, &m)), 1+m.Dropped)
+			params := bytes.TrimSuffix(format.Line(&m), []byte("\n"))
+			s.out.sendMessage(bytes.Join([][]byte{[]byte(before), params, []byte(after)}, nil), 1+m.Dropped)
 		}
 	}
 	return nil

@@ -137,10 +137,11 @@ func TestFoldShowsAJoinWhoseLeaveIsExcluded(t *testing.T) {
 		r := zrelog.Record{Time: at, Received: at, Node: zre.ID{1}, Peer: zre.ID{2}, Event: event, Text: "pump", Group: "POND"}
 		s.entries = append(s.entries, store.Entry{Record: r})
 	}
-	var out strings.Builder
-	_, err := foldLog(t.Context(), s, store.Filter{Not: []string{"maintenance"}}, 100, false, &out)
-	if err != nil || strings.Count(out.String(), "POND") != 2 {
-		t.Errorf("got %q, %v; want both joins", out.String(), err)
+	for joins, f := range map[int]store.Filter{1: {}, 2: {Not: []string{"maintenance"}}} {
+		var out strings.Builder
+		if _, err := foldLog(t.Context(), s, f, 100, false, &out); err != nil || strings.Count(out.String(), "POND") != joins {
+			t.Errorf("got %q, %v; want %d joins", out.String(), err, joins)
+		}
 	}
 }
 

@@ -5,11 +5,14 @@ package shared_test
 import (
 	"context"
 	"fmt"
+	"iter"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -79,6 +82,53 @@ func BenchmarkNewcomer(b *testing.B) {
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(used.Milliseconds())/float64(b.N), "processor-ms/op")
+}
+
+// BenchmarkPrefixes lists the ten settings of each device in turn, in a map that has not been listed before.
+func BenchmarkPrefixes(b *testing.B) {
+	for _, keys := range []int{10_000, 100_000} {
+		b.Run(fmt.Sprint(keys), func(b *testing.B) {
+			var used time.Duration
+			for b.Loop() {
+				sm := settings(b, keys/10)
+				runtime.GC()
+				found, before := 0, cpuTime(b)
+				for device := range keys / 10 {
+					for range sm.All(fmt.Sprintf("device/%d/", device)) {
+						found++
+					}
+				}
+				used += cpuTime(b) - before
+				check.Equal(b, "keys", found, keys)
+			}
+			b.ReportMetric(used.Seconds()*1000/float64(b.N), "processor-ms/op")
+		})
+	}
+}
+
+// BenchmarkWatchers measures a write to a map in which each device has its own Watch loop.
+func BenchmarkWatchers(b *testing.B) {
+	for _, devices := range []int{1, 100, 1000} {
+		b.Run(fmt.Sprint(devices), func(b *testing.B) {
+			sm := settings(b, devices)
+			for device := range devices {
+				next, stop := iter.Pull2(sm.Watch(b.Context(), fmt.Sprintf("device/%d/", device)))
+				defer stop()
+				next()
+			}
+			for b.Loop() {
+				check.NoError(b, sm.Set(b.Context(), "device/0/0", []byte("off")))
+			}
+		})
+	}
+}
+
+func settings(b *testing.B, devices int) *shared.Map {
+	sm := open(b, zyretest.Start(b, zyre.Config{}), "settings", shared.Options{})
+	for i := range 10 * devices {
+		check.NoError(b, sm.Set(b.Context(), fmt.Sprintf("device/%d/%d", i/10, i%10), []byte("on")))
+	}
+	return sm
 }
 
 // BenchmarkAtRest measures the CPU time per second of ten idle nodes, without a map and as members

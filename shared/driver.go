@@ -56,13 +56,13 @@ func (sm *Map) input(f func(now mono.Time)) {
 // returns a quick write for the caller to do itself. The caller must hold mu.
 func (sm *Map) perform(now mono.Time, how durability) (notes []member.Note, quick *member.Write) {
 	fx := sm.machine.Effects(now)
-	if len(sm.watchers) > 0 {
-		for w := range sm.watchers {
-			for _, c := range fx.Changes {
+	if !sm.watchers.isEmpty() {
+		for _, c := range fx.Changes {
+			sm.watchers.each(c.Key, func(w *watcher) {
 				if visible, ok := sm.machine.ChangeFor(w.remote.peer(), c); ok {
 					w.add(visible)
 				}
-			}
+			})
 		}
 	}
 	clear(fx.Changes) // The slice is reused, and must not keep large values alive.

@@ -112,7 +112,7 @@ type Map struct {
 	shouts      []*engine.Entry
 	spare       []*engine.Entry // reusable backing array for shouts
 	needsPacing bool            // the next write must check the members' send queues
-	watchers    map[*watcher]bool
+	watchers    watchers
 	calls       map[*member.Call]context.CancelFunc
 	questions   map[*member.Question]chan struct{} // sync requests that the machine is delaying
 	waits       map[*member.Wait]chan struct{}
@@ -163,10 +163,13 @@ func public(e *engine.Entry) *Entry {
 
 // All iterates over the entries whose keys begin with prefix, in key order. It is not a snapshot: each
 // value is read when the loop reaches its key. The loop may keep the values, but must not modify them.
+//
+// A map that is listed repeatedly builds an index of its keys. The cost then depends on the result, and not on
+// the size of the map.
 func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	return func(yield func(string, Entry) bool) {
 		var keys []string
-		sm.scan(func() { keys = sm.machine.Keys(prefix, sm.pause) })
+		sm.scan(func() { keys, _ = sm.machine.Keys(prefix, sm.pause) })
 		for _, key := range keys {
 			if e, ok := sm.Get(key); ok && !yield(key, e) {
 				return

@@ -73,7 +73,6 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		log:       cmp.Or(opts.Logger, m.Node().Logger()),
 		clock:     clock.Start(),
 		booted:    clock.SinceBoot(),
-		watchers:  map[*watcher]bool{},
 		calls:     map[*member.Call]context.CancelFunc{},
 		questions: map[*member.Question]chan struct{}{},
 		waits:     map[*member.Wait]chan struct{}{},

@@ -53,7 +53,7 @@ func TestAWatcherStartsConsistentlyWhileKeysChange(t *testing.T) {
 		}
 		// As if these writes had happened in a pause of the listing.
 		w := newWatcher(selection{}, nil)
-		m.scan(func() { m.watchers[w] = true })
+		m.scan(func() { m.watchers.add(w) })
 		defer m.endWatcher(w)
 		s.must(m.Delete(s.Context(), "k0"))
 		s.set(m, "k1", "new")

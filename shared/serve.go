@@ -228,17 +228,14 @@ func (sm *Map) startReader(ctx context.Context, w *watcher) (release func(), err
 		w.first = []string{w.prefix}
 		sm.mu.Lock()
 		defer sm.mu.Unlock()
-		sm.watchers[w] = true
+		sm.watchers.add(w)
 		return func() {}, nil
 	}
 	release, err = sm.reserveListing(ctx, w.remote.owner)
 	if err != nil {
 		return nil, err
 	}
-	err = sm.scanFor(ctx, w.remote.owner, func() time.Duration {
-		sm.startWatcher(w)
-		return listingTime(sm.machine.Len(), len(w.first))
-	})
+	err = sm.scanFor(ctx, w.remote.owner, func() time.Duration { return sm.startWatcher(w) })
 	if err != nil {
 		release()
 		return nil, err

@@ -5,7 +5,7 @@ import (
 	"container/list"
 	"context"
 	"iter"
-	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/reentry"
@@ -75,6 +75,7 @@ type watcher struct {
 	batch   []engine.Change
 	wake    chan struct{}
 
+	place      int           // in its list in watchers.byPrefix, plus one; 0 if it is in none
 	remote     *remoteReader // nil for a Watch loop
 	overflowed bool          // a change was dropped, because the remote reader is too far behind
 }
@@ -83,11 +84,13 @@ func newWatcher(keys selection, remote *remoteReader) *watcher {
 	return &watcher{selection: keys, remote: remote, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
 }
 
-// startWatcher lists the initial keys of a watcher for a prefix. Call it in a scan.
-func (sm *Map) startWatcher(w *watcher) {
-	sm.watchers[w] = true // first, because the listing may miss keys that change while it runs
-	w.first = sm.machine.Keys(w.prefix, sm.pause)
+// startWatcher lists the initial keys of a watcher for a prefix. Call it in a scan. It returns its CPU time.
+func (sm *Map) startWatcher(w *watcher) time.Duration {
+	sm.watchers.add(w) // first, because the listing may miss keys that change while it runs
+	keys, visited := sm.machine.Keys(w.prefix, sm.pause)
+	w.first = keys
 	w.forgetOldValues()
+	return listingTime(visited, len(keys))
 }
 
 // forgetOldValues removes the old values from the pending changes of a watcher that has seen nothing yet.
@@ -104,7 +107,7 @@ func (w *watcher) forgetOldValues() {
 func (sm *Map) endWatcher(w *watcher) {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
-	delete(sm.watchers, w)
+	sm.watchers.remove(w)
 	w.remote.release(len(w.pending))
 }
 
@@ -134,10 +137,9 @@ func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes 
 	}
 }
 
-// add records a change. A key that is created and deleted before the watcher sees it uses no memory.
+// add records a change of a key with its prefix. A key that is created and deleted before the watcher sees it uses no memory.
 func (w *watcher) add(c engine.Change) {
-	isOtherKey := w.exact && c.Key != w.prefix
-	if !strings.HasPrefix(c.Key, w.prefix) || isOtherKey {
+	if w.exact && c.Key != w.prefix {
 		return
 	}
 	place := w.pending[c.Key]

@@ -94,8 +94,10 @@ func (e *Entry) Ends() (now int64, ok bool) { return e.expiresAt, e.expiresAt > 
 
 func (e *Entry) size() int64 { return int64(len(e.message)) }
 
+// MaxKey is the maximum length of a key, in bytes.
+const MaxKey = 255
+
 const (
-	maxKey   = 255
 	maxSeen  = 8
 	headSize = 100 // header size of a typical entry, excluding the key
 	maxTTL   = 10 * 365 * 24 * time.Hour
@@ -110,7 +112,7 @@ var (
 // CheckKey returns an error if a key is invalid.
 func CheckKey(key string) error {
 	if !wire.IsWord(key) {
-		return fmt.Errorf("key %q: expected 1 to %d bytes without spaces or control characters", key, maxKey)
+		return fmt.Errorf("key %q: expected 1 to %d bytes without spaces or control characters", key, MaxKey)
 	}
 	return nil
 }

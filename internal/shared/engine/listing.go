@@ -47,10 +47,25 @@ func (m *Map) entries(pause Pause, which func(*Entry) bool) (all []*Entry) {
 }
 
 // Keys returns the keys that have a value and begin with prefix, sorted.
-func (m *Map) Keys(prefix string) []string { return m.ListKeys(prefix, neverPause) }
+func (m *Map) Keys(prefix string) []string {
+	keys, _ := m.ListKeys(prefix, neverPause)
+	return keys
+}
 
-// ListKeys is like Keys, but works in slices.
-func (m *Map) ListKeys(prefix string, pause Pause) (keys []string) {
+// ListKeys is like Keys, but works in slices. It also returns its cost, in visits of a key. Its pause must
+// not list keys.
+func (m *Map) ListKeys(prefix string, pause Pause) (keys []string, visited int) {
+	if !m.wasListed { // A map that is rarely listed pays neither for sorting all keys nor for their memory.
+		m.wasListed = true
+		keys = m.scanKeys(prefix, pause)
+		return keys, len(m.items)
+	}
+	index, visited := m.updatedIndex(pause)
+	return index.list(prefix, pause), visited
+}
+
+// scanKeys is ListKeys without an index.
+func (m *Map) scanKeys(prefix string, pause Pause) (keys []string) {
 	m.visit(pause, func(key string, it *item) {
 		if strings.HasPrefix(key, prefix) && it.best() != nil {
 			keys = append(keys, key)

@@ -35,7 +35,7 @@ func TestAListingPausesAndSurvivesWrites(t *testing.T) {
 		}
 		work()
 	}
-	if got := m.ListKeys("k", pause); !slices.Equal(got, want) {
+	if got, _ := m.ListKeys("k", pause); !slices.Equal(got, want) {
 		t.Errorf("%d of %d keys were listed", len(got), len(want))
 	}
 	if pauses <= slicesInMap {

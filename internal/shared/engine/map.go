@@ -36,6 +36,9 @@ type Map struct {
 	digests        [256]uint64
 	uncounted      uncounted
 
+	index     *keyIndex // nil unless the keys are listed repeatedly
+	wasListed bool      // since the map was created, or has dropped its index
+
 	changes output[Change]
 	shouts  output[*Entry]
 	keep    bool
@@ -249,6 +252,9 @@ func (m *Map) replace(old, e *Entry, overruled bool) {
 	after := it.best()
 	if it.shared == nil && len(it.bound) == 0 {
 		delete(m.items, key)
+	}
+	if (before == nil) != (after == nil) {
+		m.noteKey(key)
 	}
 	if after != before {
 		m.changes.add(Change{Key: key, Old: before, New: after, Overruled: overruled})

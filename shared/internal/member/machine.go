@@ -95,8 +95,8 @@ func (m *Machine) Err() error { return m.err }
 // Get returns the entry of a key, or nil if it has no value.
 func (m *Machine) Get(key string) *engine.Entry { return m.content.Get(key) }
 
-// Keys returns the keys that have a value and begin with prefix, sorted.
-func (m *Machine) Keys(prefix string, pause engine.Pause) []string {
+// Keys is engine.Map.ListKeys.
+func (m *Machine) Keys(prefix string, pause engine.Pause) (keys []string, visited int) {
 	return m.content.ListKeys(prefix, pause)
 }
 

@@ -95,7 +95,7 @@ func TestNewPermissionsInvalidateEarlierResponses(t *testing.T) {
 
 	// The rules also apply to the rest of the answer of a member that has left.
 	s = opened(t, "quiet | rules ANN keep m | joins ANN | tells ANN complete | leaves ANN | rules BOB keep m | sends ANN a=v")
-	check.Equal(t, "keys", s.m.Keys("", neverPause), nil)
+	check.Equal(t, "keys", s.m.content.Keys(""), nil)
 }
 
 func TestTheLossOfKeepIsLoggedOnce(t *testing.T) {
@@ -129,7 +129,7 @@ func TestOnlySharedEntriesMakeADifference(t *testing.T) {
 	s = newScript(t)
 	s.m = New(Config{ID: self, Wall: epoch, Limits: engine.Limits{Entries: 1}})
 	s.run("rules ANN keep m | start | joins ANN | sends ANN a=v | sends ANN b=v | sends ANN c=v | done sync ANN")
-	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"a", "b"})
+	check.Equal(t, "keys", s.m.content.Keys(""), []string{"a", "b"})
 	check.Equal(t, "difference of a full map", s.m.members[ann].difference, nil)
 }
 
@@ -184,13 +184,13 @@ func TestAStoppedMemberIgnoresInputs(t *testing.T) {
 	s := play(t, "file | start | wait 2s | set t v 1m | joins ANN | tells ANN complete | stop")
 	s.want("sends ANN a=v | shouts ANN b=v | joins BOB | rules ANN keep m | clock 1h | close | stop | broken sync ANN | leaves ANN", "")
 	check.Equal(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
-	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"t"})
+	check.Equal(t, "keys", s.m.content.Keys(""), []string{"t"})
 	check.Equal(t, "the end of a call counts", s.m.interrupted, false)
 	check.Equal(t, "clock", s.m.wall(s.now), epoch+2000)
 	s.want("flushes by-script | written | flushed", "flush | phase closed")
 	check.Equal(t, "deadline", s.m.Next(), mono.Never)
 	s.want("wait 1h", "")
-	check.Equal(t, "keys after their TTL", s.m.Keys("", neverPause), []string{"t"})
+	check.Equal(t, "keys after their TTL", s.m.content.Keys(""), []string{"t"})
 }
 
 func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {

@@ -27,7 +27,7 @@ func overdueKeys(m *Machine) string {
 func TestTheLastRecordOfAKeyDecidesWhetherItIsOverdue(t *testing.T) {
 	s := play(t, "file e"+overdueRecord+" b"+overdueRecord+" b=new@-1h c=old@-3h c"+overdueRecord+" a=v@-1h,ttl=1h,left=1h/-1h d"+overdueRecord)
 	check.Equal(t, "overdue", overdueKeys(s.m), "a c d e")
-	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"b"})
+	check.Equal(t, "keys", s.m.content.Keys(""), []string{"b"})
 	check.Equal(t, "stored entries", len(s.m.content.Shared()), 1)
 }
 
@@ -45,7 +45,7 @@ func TestAnOlderValueEndsAnOverdueKeyOnlyAfterTheOpening(t *testing.T) {
 	s.run("tells ANN complete | done sync ANN")
 	check.Equal(t, "when open", overdueKeys(s.m), "b c")
 	s.run("shouts BOB b=old@-3h")
-	check.Equal(t, "keys", s.m.Keys("", neverPause), nil)
+	check.Equal(t, "keys", s.m.content.Keys(""), nil)
 	check.Equal(t, "after another older value", overdueKeys(s.m), "c")
 	s.run("shouts ANN c=v@-2h,by=SELF,ttl=3h")
 	check.Equal(t, "when a member still has the value", overdueKeys(s.m), "")

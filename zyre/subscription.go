@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -173,10 +172,10 @@ func (t *topicDriver) add(s *Subscription, filter string) error {
 	if err := t.engine.Subscribe(filter, s); err != nil {
 		return err
 	}
-	if _, isOpen := t.subscriptions[s]; !isOpen {
+	if !t.subscriptions[s] {
 		s.gapsBefore = t.gaps.count
 	}
-	t.subscriptions[s] = append(t.subscriptions[s], filter)
+	t.subscriptions[s] = true
 	t.engine.OwnValues(filter, s, func(m *topic.Message) {
 		run, isShared := m.Copy()
 		// Without a policy, the reader checks whether this node may still publish the value.
@@ -191,11 +190,6 @@ func (s *Subscription) removeFilter(filter string) {
 	t := s.driver
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	i := slices.Index(t.subscriptions[s], filter)
-	if i < 0 {
-		return
-	}
-	t.subscriptions[s] = slices.Delete(t.subscriptions[s], i, i+1)
 	t.engine.Unsubscribe(filter, s)
 	t.kickFlusher()
 }
@@ -214,10 +208,8 @@ func (t *topicDriver) remove(s *Subscription) {
 // withdrawFilters unsubscribes a subscription that has ended. While it has messages, the driver keeps it for
 // its counts. The caller must hold mu.
 func (t *topicDriver) withdrawFilters(s *Subscription) {
-	for _, filter := range t.subscriptions[s] {
-		t.engine.Unsubscribe(filter, s)
-	}
-	t.subscriptions[s] = nil
+	t.engine.UnsubscribeAll(s)
+	t.subscriptions[s] = true
 	s.mu.Lock()
 	isEmpty := s.queue.Len() == 0
 	s.mu.Unlock()

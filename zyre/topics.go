@@ -58,16 +58,16 @@ type topicDriver struct {
 	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
 	mu            sync.Mutex
 	engine        topic.Engine
-	subscriptions map[*Subscription][]string // the open ones, with their filters
-	ownOrigin     *origin                    // the origin of the last message that this node published to itself
-	refused       []*topic.Route             // one for each call of Publish that waits for room
-	progress      clock.Signal               // broadcast when outboxes shrink or subscribers change
-	counts        topicCounts                // without what the queues of subscriptions have yet to report
-	lastIdleSend  mono.Time                  // when Publish last found the flusher idle
-	hasReceived   bool                       // a message has arrived since the last Publish
-	isClosed      bool                       // Close has begun
-	isStopped     bool                       // the node has stopped
-	isFlushing    bool                       // the goroutine of runFlusher exists
+	subscriptions map[*Subscription]bool // those that are open, or still have messages
+	ownOrigin     *origin                // the origin of the last message that this node published to itself
+	refused       []*topic.Route         // one for each call of Publish that waits for room
+	progress      clock.Signal           // broadcast when outboxes shrink or subscribers change
+	counts        topicCounts            // without what the queues of subscriptions have yet to report
+	lastIdleSend  mono.Time              // when Publish last found the flusher idle
+	hasReceived   bool                   // a message has arrived since the last Publish
+	isClosed      bool                   // Close has begun
+	isStopped     bool                   // the node has stopped
+	isFlushing    bool                   // the goroutine of runFlusher exists
 }
 
 // topicDriver returns the node's driver, which it creates on first use.
@@ -86,7 +86,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 	t := &topicDriver{
 		n:             n,
 		guard:         n.auth.guardOrNil(),
-		subscriptions: map[*Subscription][]string{},
+		subscriptions: map[*Subscription]bool{},
 		requests:      map[ID]*filterRequest{},
 		ownKey:        n.auth.guardOrNil().Self().Key,
 		kick:          make(chan struct{}, 1),

@@ -2,8 +2,11 @@ package zyre_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -12,6 +15,37 @@ import (
 func BenchmarkTopicRoundTrip(b *testing.B) {
 	b.Run("topic", benchmarkTopicRoundTrip)
 	b.Run("whisper", benchmarkWhisperRoundTrip)
+}
+
+// BenchmarkFilters adds filters to a subscription and closes it. Each step ends when a publisher has followed it.
+func BenchmarkFilters(b *testing.B) {
+	for _, filters := range []int{1, 1600, 16_000} {
+		b.Run(fmt.Sprint(filters), func(b *testing.B) {
+			nodes := zyretest.Mesh(b, 2)
+			var adding, closing time.Duration
+			awaitPublisher := func(topic string) {
+				s := check.Must(nodes[0].Subscribe(topic))
+				check.NoError(b, nodes[1].WaitSubscribers(b.Context(), topic, 1))
+				check.NoError(b, s.Close())
+			}
+			awaitPublisher("ready")
+			for b.Loop() {
+				began := time.Now()
+				s := check.Must(nodes[0].Subscribe("device/0/#"))
+				for i := 1; i < filters; i++ {
+					check.NoError(b, s.Add(fmt.Sprintf("device/%d/#", i)))
+				}
+				awaitPublisher("added")
+				added := time.Now()
+				check.NoError(b, s.Close())
+				awaitPublisher("closed")
+				adding += added.Sub(began)
+				closing += time.Since(added)
+			}
+			b.ReportMetric(adding.Seconds()*1000/float64(b.N), "add-ms/op")
+			b.ReportMetric(closing.Seconds()*1000/float64(b.N), "close-ms/op")
+		})
+	}
 }
 
 func benchmarkTopicRoundTrip(b *testing.B) {

@@ -23,10 +23,12 @@ type Engine struct {
 	// HoldBytes is shared by the outboxes of the members that have not sent their filters.
 	HoldBytes int
 
-	local    Tree          // its values are of type use
-	filters  []localFilter // the filters of all subscriptions, sorted, with repetitions
-	serial   uint64        // the serial number of the last filter that was added
-	incoming routeCache    // for messages of peers; these routes contain only subscriptions
+	local    Tree // its values are of type *localFilter
+	filters  map[string]*localFilter
+	uses     map[Subscriber]map[string]*use // the latest one for each filter
+	useCount int                            // including the earlier ones
+	serial   uint64                         // the serial number of the last filter that was added
+	incoming routeCache                     // for messages of peers; these routes contain only subscriptions
 
 	remote        Tree // its values are of type *peer
 	accounts      map[fairshare.Owner]*account
@@ -83,10 +85,10 @@ type peer struct {
 	// The peer as a publisher.
 	isWatcher    bool
 	hasSentGap   bool
-	wantsNumbers bool     // it understands lineNumber
-	firstSerial  uint64   // the serial number in the answer to its Watch
-	changes      []change // changes to this node's filters that it has not been sent yet
-	maxLines     int      // in one Filters message; 0 until one has been too large
+	wantsNumbers bool        // it understands lineNumber
+	firstSerial  uint64      // the serial number in the answer to its Watch
+	changes      changeQueue // changes to this node's filters that it has not been sent yet
+	maxLines     int         // in one Filters message; 0 until one has been too large
 }
 
 func (p *peer) isMember() bool { return p.account != nil }

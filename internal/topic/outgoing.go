@@ -51,8 +51,8 @@ func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 		p.isUnsent = false
 		e.noteSkipped(p)
 		switch {
-		case len(p.changes) > 0:
-			body, changes := p.takeChanges()
+		case !p.changes.isEmpty():
+			body, changes := p.changes.take(p.maxLines)
 			whispers = append(whispers, Whisper{To: p.id, Kind: Filters, Body: body, peer: p, changes: changes})
 		case p.needsWatch:
 			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, Body: []byte(watchNumbered), peer: p})
@@ -70,27 +70,6 @@ func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 	clear(e.unsent)
 	e.unsent = e.unsent[:0]
 	return whispers
-}
-
-// takeChanges removes and encodes as many changes as fit in a message, and at least one. They leave the queue
-// now, so that a later change cannot cancel one that is already in flight.
-func (p *peer) takeChanges() (body []byte, taken []change) {
-	n := 0
-	for _, c := range p.changes {
-		line := c.line()
-		isFull := n == p.maxLines || len(body)+len(line) > filtersSize
-		if n > 0 && isFull {
-			break
-		}
-		body = append(body, line...)
-		n++
-	}
-	taken = slices.Clone(p.changes[:n])
-	p.changes = p.changes[n:]
-	if len(p.changes) == 0 {
-		p.changes = nil
-	}
-	return body, taken
 }
 
 // Sent records that the node has accepted w, or that the peer is gone.
@@ -113,14 +92,14 @@ func (e *Engine) Sent(now mono.Time, w *Whisper) {
 		e.markPaced(p)
 	}
 	hasMessages := !p.outbox.isEmpty() || p.waiting.len() > 0
-	if len(p.changes) > 0 || p.needsWatch || (hasMessages && !p.isHeld()) {
+	if !p.changes.isEmpty() || p.needsWatch || (hasMessages && !p.isHeld()) {
 		e.keepUnsent(p)
 	}
 }
 
 // OwesFilters reports whether changes of the filters are still queued for the receiver of w, after Sent,
 // Refused or Blocked.
-func (w *Whisper) OwesFilters() bool { return len(w.peer.changes) > 0 }
+func (w *Whisper) OwesFilters() bool { return !w.peer.changes.isEmpty() }
 
 // Refused records that w exceeds a limit of either node, which reason describes. Filters are sent again in
 // smaller messages. A member that cannot even be asked for its filters is not awaited.
@@ -146,7 +125,7 @@ func (e *Engine) Blocked(w *Whisper) {
 	p := w.peer
 	p.isBlocked = true
 	if w.Kind == Filters {
-		p.changes = slices.Insert(p.changes, 0, w.changes...)
+		p.changes.putBack(w.changes)
 	}
 	e.keepUnsent(p)
 }

@@ -117,12 +117,13 @@ func (e *Engine) Retained() int { return len(e.values.list) }
 // OwnValues calls f with this node's values that match the filter of the last call of Subscribe, except
 // for those that an earlier filter of the subscription s matches.
 func (e *Engine) OwnValues(filter string, s Subscriber, f func(*Message)) {
-	var uses []any
+	var filters []any
 	own := search{filters: []string{filter}}
 	own.run(&e.values, math.MaxInt, func(m *Message) {
-		uses = e.local.Match(uses[:0], m.Topic)
-		for _, found := range uses {
-			if u := found.(use); u.subscription == s && u.serial < e.serial {
+		filters = e.local.Match(filters[:0], m.Topic)
+		for _, found := range filters {
+			u := e.uses[s][found.(*localFilter).text]
+			if u != nil && (u.serial < e.serial || u.earlier != nil) {
 				return
 			}
 		}

@@ -69,7 +69,11 @@ func (e *Engine) localRoute(topic string) (*Route, error) {
 		return nil, err
 	}
 	r := &Route{Topic: strings.Clone(topic)}
-	for _, u := range oldestUses(matching[use](&e.local, topic)) {
+	var uses []*use
+	for _, f := range matching[*localFilter](&e.local, topic) {
+		uses = append(uses, f.uses...)
+	}
+	for _, u := range oldestUses(uses) {
 		r.Local = append(r.Local, u.subscription)
 		r.serials = append(r.serials, u.serial)
 	}
@@ -130,15 +134,19 @@ func matching[V any](t *Tree, topic string) []V {
 }
 
 // oldestUses keeps the oldest filter of each subscription that has several matching ones.
-func oldestUses(all []use) []use {
+func oldestUses(all []*use) []*use {
 	if len(all) < 2 {
 		return all
 	}
-	slices.SortFunc(all, func(a, b use) int { return cmp.Compare(a.serial, b.serial) })
 	seen := make(map[Subscriber]bool, len(all))
-	return slices.DeleteFunc(all, func(u use) bool {
+	return slices.DeleteFunc(oldestFirst(all), func(u *use) bool {
 		isRepeated := seen[u.subscription]
 		seen[u.subscription] = true
 		return isRepeated
 	})
+}
+
+func oldestFirst(all []*use) []*use {
+	slices.SortFunc(all, func(a, b *use) int { return cmp.Compare(a.serial, b.serial) })
+	return all
 }

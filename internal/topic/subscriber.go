@@ -1,9 +1,8 @@
 package topic
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -11,56 +10,56 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// use is one filter of a local subscription.
+// A localFilter is a filter that at least one local subscription has.
+type localFilter struct {
+	text   string
+	serial uint64 // that of its first use
+	uses   []*use // in no order; empty once it has been removed
+}
+
+// A use is one call of Subscribe.
 type use struct {
 	subscription Subscriber
-	serial       uint64 // counts the calls of Subscribe, from 1
-}
-
-type localFilter struct {
-	use
-	filter string
-}
-
-// change is one line of a Filters message.
-type change struct {
-	kind     string // lineAdd, lineNumber, lineRemove or lineEnd
-	filter   string
-	serial   uint64
-	isRepeat bool // another subscription has added the filter
-}
-
-func (c change) line() string {
-	if c.kind == lineNumber {
-		return fmt.Sprintf("%s%d %s\n", c.kind, c.serial, c.filter)
-	}
-	return c.kind + c.filter + "\n"
-}
-
-// findFilter returns the position of the first subscription with a filter.
-func (e *Engine) findFilter(filter string) (index int, found bool) {
-	return slices.BinarySearchFunc(e.filters, filter, func(f localFilter, filter string) int {
-		return strings.Compare(f.filter, filter)
-	})
+	serial       uint64       // counts the calls of Subscribe, from 1
+	filter       *localFilter // nil once the call has been undone
+	index        int          // in filter.uses
+	earlier      *use         // the previous one with the same subscription and filter, or nil
 }
 
 // Subscribe adds a valid filter to a local subscription. The error matches node.ErrTooLarge.
 func (e *Engine) Subscribe(filter string, s Subscriber) error {
-	if len(e.filters) >= MaxSubscriptions {
+	if e.useCount >= MaxSubscriptions {
 		const format = "zyre: the node has reached its limit of %d subscriptions: close some, or combine them with wildcards"
 		return errtext.New(fmt.Sprintf(format, MaxSubscriptions), node.ErrTooLarge)
 	}
+	if e.filters == nil {
+		e.filters = map[string]*localFilter{}
+		e.uses = map[Subscriber]map[string]*use{}
+	}
+	if e.uses[s] == nil {
+		e.uses[s] = map[string]*use{}
+	}
 	e.serial++
-	u := use{s, e.serial}
-	i, isKnown := e.findFilter(filter)
-	e.filters = order.Insert(e.filters, i, localFilter{u, filter})
-	e.local.Add(filter, u)
+	e.useCount++
+	f, isKnown := e.filters[filter]
+	if !isKnown {
+		f = &localFilter{text: filter, serial: e.serial}
+		e.filters[filter] = f
+		e.local.Add(filter, f)
+	}
+	u := &use{subscription: s, serial: e.serial, filter: f, index: len(f.uses), earlier: e.uses[s][filter]}
+	f.uses = append(f.uses, u)
+	e.uses[s][filter] = u
 	e.routes.clear()
 	e.incoming.clear()
 	for _, p := range e.peers {
+		c := change{kind: p.additionKind(), filter: f, serial: e.serial}
+		if isKnown {
+			c.repeat = u
+		}
 		isNews := p.wantsNumbers || !isKnown
 		if p.isWatcher && isNews {
-			p.changes = append(p.changes, change{p.additionKind(), filter, e.serial, isKnown})
+			p.changes.add(c)
 			e.markUnsent(p)
 		}
 	}
@@ -74,43 +73,57 @@ func (p *peer) additionKind() string {
 	return lineAdd
 }
 
-// Unsubscribe undoes the last successful call of Subscribe with these arguments.
+// Unsubscribe undoes the last successful call of Subscribe with these arguments, if there is one.
 func (e *Engine) Unsubscribe(filter string, s Subscriber) {
-	i, _ := e.findFilter(filter)
-	for e.filters[i].subscription != s {
-		i++
+	u := e.uses[s][filter]
+	switch {
+	case u == nil:
+		return
+	case u.earlier != nil:
+		e.uses[s][filter] = u.earlier
+	case len(e.uses[s]) > 1:
+		delete(e.uses[s], filter)
+	default:
+		delete(e.uses, s)
 	}
-	u := e.filters[i].use
-	e.filters = slices.Delete(e.filters, i, i+1)
-	e.local.Remove(filter, u)
-	e.routes.clear()
-	e.incoming.clear()
-	_, isStillUsed := e.findFilter(filter)
-	for _, p := range e.peers {
-		switch {
-		case !p.isWatcher:
-		case isStillUsed:
-			p.changes = slices.DeleteFunc(p.changes, func(c change) bool { return c.isRepeat && c.serial == u.serial })
-		default:
-			p.removeFilter(filter)
-			e.markUnsent(p)
+	e.removeUse(u)
+}
+
+// UnsubscribeAll undoes all calls of Subscribe for a subscription.
+func (e *Engine) UnsubscribeAll(s Subscriber) {
+	var all []*use
+	for _, u := range e.uses[s] { // in any order
+		for ; u != nil; u = u.earlier {
+			all = append(all, u)
 		}
+	}
+	delete(e.uses, s)
+	for _, u := range oldestFirst(all) {
+		e.removeUse(u)
 	}
 }
 
-// removeFilter queues the removal of a filter, or cancels its addition if that has not been sent. This
-// limits the queue of a peer that does not read to one removal and two additions for each subscription.
-func (p *peer) removeFilter(filter string) {
-	wasSent := true
-	p.changes = slices.DeleteFunc(p.changes, func(c change) bool {
-		isAddition := c.filter == filter && c.kind != lineRemove
-		if isAddition && !c.isRepeat {
-			wasSent = false
+func (e *Engine) removeUse(u *use) {
+	f := u.filter
+	last := len(f.uses) - 1
+	f.uses[u.index] = f.uses[last]
+	f.uses[u.index].index = u.index
+	f.uses[last] = nil
+	f.uses = shrink(f.uses[:last])
+	*u = use{} // A queued change must not keep the subscription alive.
+	e.useCount--
+	e.routes.clear()
+	e.incoming.clear()
+	if len(f.uses) > 0 {
+		return
+	}
+	delete(e.filters, f.text)
+	e.local.Remove(f.text, f)
+	for _, p := range e.peers {
+		if p.isWatcher && p.changes.hasAnnounced(f) {
+			p.changes.add(change{kind: lineRemove, filter: f})
+			e.markUnsent(p)
 		}
-		return isAddition
-	})
-	if wasSent {
-		p.changes = append(p.changes, change{kind: lineRemove, filter: filter})
 	}
 }
 
@@ -123,12 +136,15 @@ func (e *Engine) watched(from zre.ID, wantsNumbers bool) {
 	p.isWatcher = true
 	p.wantsNumbers = wantsNumbers
 	p.firstSerial = e.serial
-	for i, f := range e.filters {
-		if i == 0 || f.filter != e.filters[i-1].filter {
-			p.changes = append(p.changes, change{kind: p.additionKind(), filter: f.filter, serial: e.serial})
-		}
+	filters := make([]*localFilter, 0, len(e.filters))
+	for _, f := range e.filters { // in any order
+		filters = append(filters, f)
 	}
-	p.changes = append(p.changes, change{kind: lineEnd})
+	order.Sort(filters, func(a, b *localFilter) int { return cmp.Compare(a.serial, b.serial) })
+	for _, f := range filters {
+		p.changes.add(change{kind: p.additionKind(), filter: f, serial: e.serial})
+	}
+	p.changes.add(change{kind: lineEnd})
 	e.markUnsent(p)
 }
 

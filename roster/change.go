@@ -22,22 +22,11 @@ func Init(dir, name string) error { return rosterfile.Dir(dir).Init(name) }
 // The member's nodes present this roster to older members that do not know them yet, so the owner need
 // not be online. They learn of later changes when they connect to a member that has them.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
-	owner := rosterfile.Dir(ownerDir)
 	member := rosterfile.Dir(memberDir)
 	if err := member.CheckVacant(); err != nil {
 		return err
 	}
-	key := member.PreparedKey()
-	add := func(c *rosterfile.Content) error { return c.Add(key, name, roles) }
-	if _, err := owner.Try(add); err != nil {
-		return err
-	}
-	cert, err := member.Prepare()
-	if err != nil {
-		return err
-	}
-	key = cert.PublicKey()
-	r, err := owner.Change(add)
+	r, err := rosterfile.Dir(ownerDir).Provision(member, name, roles)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -33,6 +34,35 @@ func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
 	if _, err := roster.Read(mesh.Dir("gw")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after Leave: %v", err)
 	}
+}
+
+func TestConcurrentAddsKeepEveryMember(t *testing.T) {
+	dir := t.TempDir()
+	owner := filepath.Join(dir, "office")
+	check.NoError(t, roster.Init(owner, "office"))
+	names := []string{"a", "b", "c", "d", "e", "f"}
+	var all sync.WaitGroup
+	for _, name := range names {
+		all.Go(func() {
+			if err := roster.Add(owner, filepath.Join(dir, name), name); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	list := check.Must(roster.Read(owner))
+	check.Equal(t, "members", len(list.Members), len(names)+1)
+	for _, name := range names {
+		check.Equal(t, "the member", check.Must(roster.Read(filepath.Join(dir, name))).Self, name)
+	}
+}
+
+func TestAListBelongsToItsReader(t *testing.T) {
+	owner := filepath.Join(t.TempDir(), "office")
+	check.NoError(t, roster.Init(owner, "office"))
+	check.NoError(t, roster.SetRoles(owner, "office", "guest"))
+	check.Must(roster.Read(owner)).Members[0].Roles[0] = "admin"
+	check.Equal(t, "roles", check.Must(roster.Read(owner)).Members[0].Roles, []string{"guest"})
 }
 
 func TestARefusedAddChangesNothing(t *testing.T) {

@@ -3,6 +3,7 @@ package roster
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -71,6 +72,7 @@ func Read(dir string) (*List, error) {
 func listOf(r *rosterfile.Roster) *List {
 	list := &List{Serial: r.Serial, Rules: r.Rules}
 	for _, m := range r.Members {
+		m.Roles = slices.Clone(m.Roles) // Others share r.
 		list.Members = append(list.Members, zyre.Identity(m))
 	}
 	return list

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -82,12 +83,12 @@ func (d Dir) SecretFiles() []string { return []string{d.path(secretFile), d.path
 // Stat returns the FileInfo of the roster file.
 func (d Dir) Stat() (fs.FileInfo, error) { return os.Stat(d.path(rosterFile)) }
 
-// Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
-func (d Dir) Load() (*Roster, error) { return d.loadAgain(nil) }
+// latest is the roster that this process has last loaded or stored. A file with the same text need not be parsed and
+// verified again, which costs far more than reading it.
+var latest atomic.Pointer[Roster]
 
-// loadAgain is like Load, but returns known, which may be nil, if the file contains it. Reading a large
-// roster is much cheaper than parsing it.
-func (d Dir) loadAgain(known *Roster) (*Roster, error) {
+// Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
+func (d Dir) Load() (*Roster, error) {
 	if d == "" {
 		return nil, errNoName
 	}
@@ -102,13 +103,14 @@ func (d Dir) loadAgain(known *Roster) (*Roster, error) {
 	if err != nil {
 		return nil, withAdvice(err, repairAdvice)
 	}
-	r := known
-	if known == nil || !bytes.Equal(data, known.Text) {
+	r := latest.Load()
+	if r == nil || !bytes.Equal(data, r.Text) {
 		r, err = Parse(data)
 	}
 	if err != nil {
 		return nil, withAdvice(fmt.Errorf("%s: %w", d.path(rosterFile), err), repairAdvice)
 	}
+	latest.Store(r)
 	owner, err := d.readKey(ownerFile, textfile.GroupWrites)
 	switch {
 	case errors.Is(err, fs.ErrNotExist): // the program that created the directory was killed before its last step
@@ -201,6 +203,12 @@ func (d Dir) Save(r *Roster) error {
 		if err != nil {
 			_, _ = disk.CopyAside(disk.OS, d.path(rosterFile)) // it may be missing, and the repair matters more
 		}
-		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
+		return d.write(r)
 	})
+}
+
+// write replaces the stored roster. The caller must hold the lock.
+func (d Dir) write(r *Roster) error {
+	latest.Store(r)
+	return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
 }

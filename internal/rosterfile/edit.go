@@ -44,7 +44,10 @@ func (c *Content) checkMembers() error {
 		names[word] = m.Name
 		keys[m.Key] = m.Name
 	}
-	for _, m := range c.Members {
+	for i, m := range c.Members {
+		if i > 0 && slices.Equal(m.Roles, c.Members[i-1].Roles) { // as in most of a fleet
+			continue
+		}
 		if err := checkRoles(m.Roles, names); err != nil {
 			return err
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -91,19 +90,18 @@ func (d Dir) readEnrollment(in *Invitation, known *invitations) (e enrollment, e
 	if saved == nil || saved.Nonce != in.Nonce || saved.HasEnded {
 		return e, ErrNotOpen
 	}
-	if e, err = d.enrollmentOf(all, saved, in.roster.Load()); err != nil {
+	if e, err = d.enrollmentOf(all, saved); err != nil {
 		return e, err
 	}
-	in.roster.Store(e.Roster)
 	e.vacant = e.vacantName(in)
 	return e, nil
 }
 
-// enrollmentOf reads the other files for saved, an element of all. known is the argument of loadAgain.
-func (d Dir) enrollmentOf(all *invitations, saved *Invitation, known *Roster) (e enrollment, err error) {
+// enrollmentOf reads the other files for saved, an element of all.
+func (d Dir) enrollmentOf(all *invitations, saved *Invitation) (e enrollment, err error) {
 	e.all = all
 	e.in = saved
-	e.Roster, err = d.loadAgain(known)
+	e.Roster, err = d.Load()
 	if err != nil {
 		return e, err
 	}
@@ -179,8 +177,7 @@ func (d Dir) Enroll(in *Invitation, key curve.Key, serial string, now time.Time)
 			return err
 		}
 		in.file.Store(e.all)
-		in.roster.Store(r)
-		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
+		return d.write(r)
 	})
 	return r, err
 }

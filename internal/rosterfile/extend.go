@@ -43,7 +43,7 @@ func (d Dir) ReuseInvitation(terms Terms, reuse Reuse, now time.Time) (in *Invit
 				return err
 			}
 		}
-		e, err := d.enrollmentOf(all, in, r)
+		e, err := d.enrollmentOf(all, in)
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func (d Dir) retire(all *invitations, in *Invitation) (previous *Invitation, err
 	if in == nil {
 		return nil, nil
 	}
-	e, err := d.enrollmentOf(all, in, nil)
+	e, err := d.enrollmentOf(all, in)
 	if err != nil {
 		return nil, err
 	}

@@ -55,8 +55,7 @@ type Invitation struct {
 
 	readmit     string                      // the removed name that one new key may take
 	readmitFrom int                         // the number of devices when the run began
-	roster      atomic.Pointer[Roster]      // the one that was last read or signed
-	file        atomic.Pointer[invitations] // the same for invitationsFile; its content is shared, and must not change
+	file        atomic.Pointer[invitations] // invitationsFile as it was last read or written; it is shared, and must not change
 }
 
 // Device is a key that an invitation has admitted.
@@ -297,7 +296,7 @@ func (d Dir) RevokeInvitation(prefix string) (final Progress, err error) {
 		if in == nil {
 			return missing
 		}
-		e, err := d.enrollmentOf(all, in, nil)
+		e, err := d.enrollmentOf(all, in)
 		if err != nil {
 			return err
 		}

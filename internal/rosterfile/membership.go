@@ -129,7 +129,7 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 				return err
 			}
 		}
-		if err := disk.SaveBytes(d.path(rosterFile), 0o600, r.Text); err != nil {
+		if err := d.write(r); err != nil {
 			return err
 		}
 		if err := d.writeKey(ownerFile, r.Owner); err != nil {

@@ -1,6 +1,7 @@
 package rosterfile
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -57,17 +58,52 @@ func (d Dir) SigningKey(r *Roster) (ed25519.PrivateKey, error) {
 }
 
 // Change applies edit, then signs the new roster and stores it in the owner's directory.
-func (d Dir) Change(edit Edit) (r *Roster, err error) {
+func (d Dir) Change(edit Edit) (*Roster, error) { return d.change(edit, nil, nil) }
+
+// change is like Change. If the directory still contains base, which may be nil, it stores next without calling edit.
+func (d Dir) change(edit Edit, base, next *Roster) (*Roster, error) {
 	if !d.IsOwner() {
 		return d.Try(edit) // returns an error that says what is missing
 	}
-	err = d.locked(ownerLockTimeout, func() error {
-		if r, err = d.Try(edit); err != nil {
+	err := d.locked(ownerLockTimeout, func() error {
+		stored, err := d.Load()
+		if err == nil && (base == nil || stored.Hash != base.Hash) {
+			next, err = d.successor(stored, edit)
+		}
+		if err != nil {
 			return err
 		}
-		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
+		return d.write(next)
 	})
-	return r, err
+	return next, err
+}
+
+// Provision prepares the vacant directory of a new member, and adds its key to the roster. If the roster cannot have
+// that member, it changes neither directory.
+func (d Dir) Provision(member Dir, name string, roles []string) (*Roster, error) {
+	fresh, err := curve.Generate()
+	if err != nil {
+		return nil, err
+	}
+	key := cmp.Or(member.PreparedKey(), fresh.PublicKey())
+	add := func(c *Content) error { return c.Add(key, name, roles) }
+	base, err := d.Load()
+	if err != nil {
+		return nil, err
+	}
+	next, err := d.successor(base, add)
+	if err != nil {
+		return nil, err
+	}
+	cert, err := member.PrepareWith(fresh)
+	if err != nil {
+		return nil, err
+	}
+	if cert.PublicKey() != key { // Another program has prepared it meanwhile.
+		key = cert.PublicKey()
+		return d.Change(add)
+	}
+	return d.change(add, base, next)
 }
 
 // Invitee returns the edit that adds an invited device. The edit replaces an unconfirmed member with

@@ -78,13 +78,15 @@ func (r *Roster) Undoes(older *Roster) (back, gone []string) {
 
 // body returns the text that the signature covers.
 func (c *Content) body() []byte {
-	text := fmt.Appendf(nil, "%s %s\nowner %x\nserial %d\n", magic, version, []byte(c.Owner), c.Serial)
+	const usualLine = 80
+	text := make([]byte, 0, usualLine*(len(c.Members)+len(c.Former)+4)+len(c.Rules))
+	text = fmt.Appendf(text, "%s %s\nowner %x\nserial %d\n", magic, version, []byte(c.Owner), c.Serial)
 	for _, m := range c.Members {
-		words := append([]string{"member", m.Key.String(), m.Name}, m.Roles...)
-		text = append(text, strings.Join(words, " ")+"\n"...)
+		text = appendMemberLine(text, "member ", m)
 	}
 	for _, m := range c.Former {
-		text = append(text, "former "+m.Key.String()+" "+m.Name+"\n"...)
+		m.Roles = nil
+		text = appendMemberLine(text, "former ", m)
 	}
 	for line := range strings.Lines(c.Rules) {
 		text = append(text, strings.TrimSpace("rule "+line)+"\n"...)
@@ -92,17 +94,28 @@ func (c *Content) body() []byte {
 	return text
 }
 
+func appendMemberLine(text []byte, start string, m access.Member) []byte {
+	text, _ = curve.AppendZ85(append(text, start...), m.Key[:]) // The length of a key is a multiple of 4.
+	text = append(append(text, ' '), m.Name...)
+	for _, role := range m.Roles {
+		text = append(append(text, ' '), role...)
+	}
+	return append(text, '\n')
+}
+
+var errSignature = errors.New("its signature is invalid: the roster was edited or damaged")
+
 // Sign validates and signs the content.
 func (c *Content) Sign(key ed25519.PrivateKey) (*Roster, error) {
+	if !c.Owner.Equal(key.Public()) {
+		return nil, errSignature
+	}
 	body := c.body()
 	return c.seal(body, ed25519.Sign(key, body))
 }
 
-// seal validates the content, verifies its signature, and builds the Roster.
+// seal validates the content, and builds the Roster. The signature must be valid.
 func (c *Content) seal(body, signature []byte) (*Roster, error) {
-	if len(c.Owner) != ed25519.PublicKeySize || !ed25519.Verify(c.Owner, body, signature) {
-		return nil, errors.New("its signature is invalid: the roster was edited or damaged")
-	}
 	text := fmt.Appendf(body, "signature %x\n", signature)
 	if len(text) > MaxSize {
 		return nil, fmt.Errorf("a roster is limited to %d bytes, and this one has %d", MaxSize, len(text))
@@ -147,7 +160,11 @@ func Parse(data []byte) (*Roster, error) {
 		return nil, errors.New("it has no signature: it was truncated")
 	}
 	p.Rules = p.rules.String()
-	return p.seal(p.body(), p.signature)
+	body := p.body()
+	if len(p.Owner) != ed25519.PublicKeySize || !ed25519.Verify(p.Owner, body, p.signature) {
+		return nil, errSignature
+	}
+	return p.seal(body, p.signature)
 }
 
 type parser struct {

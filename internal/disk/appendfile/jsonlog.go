@@ -28,16 +28,24 @@ type Seal interface {
 	IsSeal() bool
 }
 
+// A PlainParser is a Record that can parse its usual lines faster than encoding/json.
+type PlainParser[R any] interface {
+	// ParsePlain returns the record that encoding/json would find in line, or false to leave the line to that package.
+	ParsePlain(line []byte) (R, bool)
+}
+
 // A Log is a table of records and the file that stores it. It is safe for concurrent use, but
 // the caller must ensure that no other Log has the same file open.
 type Log[R Record] struct {
 	logFile
-	records map[string]R // guarded by mu; by key, without tombstones
+	records map[string]R   // guarded by mu; by key, without tombstones
+	parser  PlainParser[R] // nil unless R is one
 }
 
 func newLog[R Record](root *os.Root, name string) *Log[R] {
 	l := &Log[R]{logFile: logFile{root: root, name: name}, records: map[string]R{}}
 	l.table = l
+	l.parser, _ = any(*new(R)).(PlainParser[R])
 	l.flush = disk.Flush
 	return l
 }
@@ -59,7 +67,7 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 }
 
 func (l *Log[R]) load(upgrade func(R) R) error {
-	skipped, err := l.read()
+	skipped, isCompact, err := l.read()
 	if err != nil {
 		return err
 	}
@@ -73,10 +81,13 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 	}
 	if upgrade != nil {
 		for key, r := range l.records {
-			l.records[key] = upgrade(r)
+			if next := upgrade(r); next != r {
+				l.records[key] = next
+				isCompact = false
+			}
 		}
 	}
-	return l.openForAppending()
+	return l.openForAppending(isCompact)
 }
 
 func (l *Log[R]) writeAll(to io.Writer) error {
@@ -97,13 +108,27 @@ func (l *Log[R]) apply(r R) {
 	}
 }
 
-func (l *Log[R]) applyJSON(text []byte) bool {
-	var r R
-	if json.Unmarshal(text, &r) != nil {
-		return false
+func (l *Log[R]) applyJSON(text []byte) (liveKey string, ok bool) {
+	r, ok := l.parse(text)
+	if !ok {
+		return "", false
 	}
 	l.apply(r)
-	return true
+	if r.IsTombstone() {
+		return "", true
+	}
+	return r.Key(), true
+}
+
+func (l *Log[R]) parse(text []byte) (R, bool) {
+	if l.parser != nil {
+		if r, ok := l.parser.ParsePlain(text); ok {
+			return r, true
+		}
+	}
+	var r R
+	err := json.Unmarshal(text, &r)
+	return r, err == nil
 }
 
 func (l *Log[R]) sorted() []R {

@@ -1,9 +1,7 @@
 package appendfile
 
 import (
-	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"io"
 	"os"
@@ -22,8 +20,8 @@ const fileMode = 0o600
 
 // table is the records of a Log, as its file sees them.
 type table interface {
-	// applyJSON applies one record, and reports whether text is one.
-	applyJSON(text []byte) bool
+	// applyJSON applies one record, and reports whether text is one. liveKey is "" for a tombstone.
+	applyJSON(text []byte) (liveKey string, ok bool)
 	// writeAll writes a line for each live record.
 	writeAll(to io.Writer) error
 }
@@ -59,13 +57,10 @@ func (l *logFile) writeAfterQueue(lines []byte, limit int) error {
 
 // openForAppending continues or compacts the file, after it has been read. It does not compact a
 // file if that would change nothing, which spares flash memory a rewrite at every start.
-func (l *logFile) openForAppending() error {
+func (l *logFile) openForAppending(isCompact bool) error {
 	if err := l.open(); err != nil {
 		return err
 	}
-	have, want := sha256.New(), sha256.New()
-	_, err := io.Copy(have, l.file)
-	isCompact := err == nil && l.table.writeAll(want) == nil && bytes.Equal(have.Sum(nil), want.Sum(nil))
 	canReuse := isCompact && l.flush(l.file) == nil // an earlier process may not have flushed its records
 	if !canReuse && l.compact() != nil {
 		// There may be no room for a second copy. Continue the old file, so that a program can

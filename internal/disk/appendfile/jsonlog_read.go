@@ -2,6 +2,7 @@ package appendfile
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"io/fs"
@@ -33,37 +34,57 @@ func (l *logFile) Damage() Damage { return l.damage }
 // damage, and writes nothing. A missing file has no records.
 func Read[R Record](root *os.Root, name string) ([]R, error) {
 	l := newLog[R](root, name)
-	_, err := l.read()
+	_, _, err := l.read()
 	return l.sorted(), err
 }
 
 // read applies all intact lines of the file, including a last one without a newline. It returns
-// how many bytes it has skipped.
-func (l *logFile) read() (skipped int64, err error) {
+// how many bytes it has skipped. isCompact means that the file has only whole lines of live records, sorted by key.
+func (l *logFile) read() (skipped int64, isCompact bool, err error) {
 	info, err := l.root.Lstat(l.name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, nil
+		return 0, true, nil
 	}
 	if err == nil && !info.Mode().IsRegular() {
-		return 0, errtext.New("it is a symbolic link or another special file: replace it with a regular file, or remove it", fs.ErrExist)
+		return 0, false, errtext.New("it is a symbolic link or another special file: replace it with a regular file, or remove it", fs.ErrExist)
 	}
 	file, err := disk.OpenFile(l.root, l.name, os.O_RDONLY, 0)
 	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
 	defer file.Close() // it was only read
-	lines := bufio.NewReader(file)
+	lines := bufio.NewReaderSize(file, readSize)
+	var surplus int64 // the bytes that compaction would remove or move
+	previous := ""
 	for err == nil {
 		var line []byte
-		line, err = lines.ReadBytes('\n')
+		line, err = readLine(lines)
+		surplus += int64(len(line))
 		for text := range Lines(line) {
-			if !l.table.applyJSON(text) {
+			key, ok := l.table.applyJSON(text)
+			if !ok {
 				skipped += int64(len(text))
+			} else if key > previous && text[len(text)-1] == '\n' {
+				surplus -= int64(len(text))
 			}
+			previous = key
 		}
 	}
 	if errors.Is(err, io.EOF) {
-		return skipped, nil
+		return skipped, surplus == 0, nil
 	}
-	return 0, err
+	return 0, false, err
+}
+
+const readSize = 32 << 10
+
+// readLine is like r.ReadBytes for a newline, but the line is valid only until the next read.
+func readLine(r *bufio.Reader) ([]byte, error) {
+	line, err := r.ReadSlice('\n')
+	if !errors.Is(err, bufio.ErrBufferFull) {
+		return line, err
+	}
+	line = bytes.Clone(line)
+	rest, err := r.ReadBytes('\n')
+	return append(line, rest...), err
 }

@@ -164,6 +164,21 @@ func TestOpenDoesNotRewriteACompactFile(t *testing.T) {
 	}
 }
 
+func TestOpenCompactsAFileWithASingleFlaw(t *testing.T) {
+	const a, b = `{"k":"a","v":1}` + "\n", `{"k":"b","v":1}` + "\n"
+	for _, text := range []string{b + a, a + a + b, a + "\n" + b, a + b + `{"k":"c"}` + "\n", a + strings.TrimSpace(b), "\ufeff" + a + b} {
+		expect(t, open(t, t.TempDir(), text, nil), a+b, row{"a", 1}, row{"b", 1})
+	}
+	upgraded := open(t, t.TempDir(), `{"k":"a","v":2}`+"\n", func(r row) row { return row{r.K, 1} })
+	expect(t, upgraded, a, row{"a", 1})
+}
+
+func TestALineMayBeLongerThanTheBuffer(t *testing.T) {
+	long := strings.Repeat("0123456789", readSize/4)
+	text := `{"k":"` + long + `","v":1}` + "\n" + `{"k":"a","v":2}` + "\n"
+	expect(t, open(t, t.TempDir(), text, nil), text, row{long, 1}, row{"a", 2})
+}
+
 func TestQueuedRecordsAreWrittenInOrderBySyncOrPut(t *testing.T) {
 	l, err := Open[row](t.TempDir(), "log", nil)
 	check.NoError(t, err)

@@ -108,11 +108,12 @@ func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
 	if !b.isGated() {
 		return nil
 	}
-	receipts := []fileguard.Receipt{b.senders.Get(b.offered)}
+	names := []string{b.offered}
 	if b.offered == "" {
-		receipts = b.senders.All()
+		names = b.senders.Names(b.groupDir)
 	}
-	for _, r := range receipts {
+	for _, name := range names {
+		r := b.senders.Get(name)
 		path, ok := b.localName(r.Name)
 		if !ok || !b.owns(r.Name) || !b.isConsumed(ctx, r) {
 			continue

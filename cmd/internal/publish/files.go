@@ -85,7 +85,7 @@ func (p *Job) collectFiles(args []string) error {
 	if p.ignoreFile != "" {
 		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))
 	}
-	paths := map[string]string{}
+	paths := make(map[string]string, len(p.files))
 	for _, f := range p.files {
 		if other, taken := paths[f.name]; taken {
 			return console.Usagef("%s and %s would both be named %q on the receivers: publish one of them with --as", other, f.path, f.name)
@@ -162,7 +162,7 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	defer p.left.report(w, log)
 	p.content = c
 	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
-	var kept []publishedFile
+	kept := make([]publishedFile, 0, len(p.files))
 	for _, f := range p.files {
 		var err error
 		if len(kept) == 0 || !p.keepInReserve(f) { // One file shows who is receiving.

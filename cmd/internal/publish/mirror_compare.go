@@ -141,7 +141,7 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	if err == nil && m.noteOwnSource(c, top, invitation == mirror.IsSource, current) {
 		return nil
 	}
-	isListed := map[string]bool{}
+	isListed := make(map[string]bool, len(m.job.reserve.files))
 	if invitation == mirror.Compares {
 		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})
 	}

@@ -63,6 +63,7 @@ func loadIndex(dirs []string) *digestIndex {
 	if !hasHeader {
 		return x
 	}
+	x.records = make(map[string][]byte, len(rest)/(2*recordSize)) // A path is about as long as a record.
 	for body, ok := appendfile.ParseFrame(rest); ok && len(body) > recordSize; body, ok = appendfile.ParseFrame(rest) {
 		x.records[string(body[recordSize:])] = body[:recordSize]
 		rest = rest[appendfile.FrameHeadSize+len(body):]

@@ -46,8 +46,9 @@ func (p *Job) keepInReserve(f publishedFile) bool {
 		isKnown = p.links.keeps(f.name, f.target)
 	}
 	if isKnown {
-		p.reserve.files[f.name] = &reservedFile{publishedFile: f, sha256: hex.EncodeToString(digests.SHA256[:])}
-		p.reserve.order = append(p.reserve.order, p.reserve.files[f.name])
+		reserved := &reservedFile{publishedFile: f, sha256: hex.EncodeToString(digests.SHA256[:])}
+		p.reserve.files[f.name] = reserved
+		p.reserve.order = append(p.reserve.order, reserved)
 	}
 	return isKnown
 }

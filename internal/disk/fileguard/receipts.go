@@ -105,6 +105,9 @@ func (s *Receipts) Get(name string) Receipt {
 // All returns the receipts, sorted by name.
 func (s *Receipts) All() []Receipt { return s.log.All() }
 
+// Names returns the names with a receipt that begin with prefix, in no order.
+func (s *Receipts) Names(prefix string) []string { return s.log.Keys(prefix) }
+
 // Put stores receipts, and returns once they would survive a power cut. Concurrent calls share one
 // flush. A receipt with only a name frees that name.
 func (s *Receipts) Put(receipts ...Receipt) error {

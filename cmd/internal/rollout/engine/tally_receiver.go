@@ -91,14 +91,15 @@ func (r *receiver) assign(published []File) {
 	old := r.results
 	r.files = nil
 	r.isWithdrawn = len(published) == 0
-	r.results = map[File]Result{}
-	r.counts = map[State]int{}
 	for _, file := range published {
-		if file.Group != "" && !slices.Contains(r.peer.Groups, file.Group) {
-			continue
+		if file.Group == "" || slices.Contains(r.peer.Groups, file.Group) {
+			r.files = append(r.files, file)
 		}
+	}
+	r.results = make(map[File]Result, len(r.files))
+	r.counts = map[State]int{}
+	for _, file := range r.files {
 		result := cmp.Or(old[file], Result{State: Absent})
-		r.files = append(r.files, file)
 		r.results[file] = result
 		r.counts[result.State]++
 	}

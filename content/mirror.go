@@ -139,7 +139,7 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 		arriving := t.incoming.versions()
 		var unflushed []string
 		inspect := func(name string) bool {
-			if !store.IsFlushed(name) {
+			if !strings.HasSuffix(name, "/") && !store.IsFlushed(name) {
 				unflushed = append(unflushed, name)
 			}
 			return true

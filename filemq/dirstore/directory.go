@@ -107,15 +107,18 @@ func (f directory) isDirectory(name string) bool {
 // batch is how many entries of a directory are read at a time.
 const batch = 1024
 
-// list calls visit for each entry of a directory, in any order.
-func (f directory) list(name string, visit func(fs.DirEntry)) error {
-	dir, err := f.root.Open(filepath.FromSlash(name))
+// list calls visit for each entry of a directory, in any order. It follows no link among them.
+func (f directory) list(name string, visit func(fs.FileInfo)) (err error) {
+	dir := f.finder.OpenDir(name)
+	if dir == nil {
+		dir, err = f.root.Open(filepath.FromSlash(name))
+	}
 	if err != nil {
 		return err
 	}
 	defer dir.Close() // opened read-only
 	for {
-		entries, err := dir.ReadDir(batch)
+		entries, err := dir.Readdir(batch) // It looks up each entry in dir, and not by its path.
 		for _, e := range entries {
 			visit(e)
 		}

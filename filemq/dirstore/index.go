@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
@@ -62,9 +63,9 @@ type index struct {
 	oldest  filemq.Revision    // changes up to this revision were forgotten
 	files   int                // number of records that are not deletions
 	size    int64              // bytes of all files
-	changed chan struct{}      // closed with the next change
-	isBatch bool               // see batch
-	journal *journal           // nil if the store is read-only
+	changed clock.Signal
+	isBatch bool     // see batch
+	journal *journal // nil if the store is read-only
 
 	mayHaveUntracked bool // false if all records are disk.Tracked
 }
@@ -76,7 +77,13 @@ type logged struct {
 }
 
 func newIndex(deletions int) *index {
-	return &index{deletions: deletions, records: map[string]*record{}, forms: map[string]form{}, rev: 1, oldest: 1, changed: make(chan struct{})}
+	return &index{deletions: deletions, records: map[string]*record{}, forms: map[string]form{}, rev: 1, oldest: 1}
+}
+
+// reserve makes room for records in an index that is still empty and unused.
+func (x *index) reserve(records int) {
+	x.records = make(map[string]*record, records)
+	x.log = make([]logged, 0, records)
 }
 
 // get returns the record of a name, or nil. It belongs to the index.
@@ -277,8 +284,7 @@ func (x *index) set(r *record) {
 	if len(x.log) > 2*len(x.records)+batch {
 		x.log = slices.DeleteFunc(x.log, func(l logged) bool { return !x.current(l) })
 	}
-	close(x.changed)
-	x.changed = make(chan struct{})
+	x.changed.Broadcast()
 }
 
 // sameEntry reports whether two entries are equal. It compares times with Equal.
@@ -357,5 +363,5 @@ func (x *index) since(after filemq.Revision) (filemq.State, <-chan struct{}, err
 			st.Entries = append(st.Entries, x.records[l.path].entry)
 		}
 	}
-	return st, x.changed, nil
+	return st, x.changed.Next(), nil
 }

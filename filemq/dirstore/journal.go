@@ -26,6 +26,12 @@ const (
 	partDirName       = ownDir + "/part"
 )
 
+// Loading a journal is faster if the index need not grow, so the size of the file serves as an estimate.
+const (
+	usualFrame  = 128 // bytes
+	maxReserved = 1 << 18
+)
+
 // journalMagic is the header of a journal, including the format version.
 var journalMagic = []byte("filemq dirstore 1\n")
 

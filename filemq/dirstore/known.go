@@ -74,9 +74,12 @@ func (s *Store) noteFirstSight(name string, info fs.FileInfo) {
 		return
 	}
 	if modes := s.announcedModes(info); modes != "" {
-		r = new(*r) // The entry of a record is read without the lock.
+		// The entry of a record is read without the lock, but a store with JournalIn is not used before this scan ends.
+		if hooks.Of(&s.cfg).JournalIn == nil {
+			r = new(*r)
+			s.index.records[r.entry.Path] = r
+		}
 		r.entry.Modes = modes
-		s.index.records[r.entry.Path] = r
 	}
 	r.isUntouched = r.exact && !r.isUnflushed && r.at.stamp == stampOf(info)
 	r.mode = info.Mode()

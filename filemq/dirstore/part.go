@@ -59,15 +59,14 @@ func (s *Store) loadParts() error {
 	}
 	var notes []left
 	files := map[string]int64{} // the size of each file
-	err := s.partDir.list(".", func(e fs.DirEntry) {
-		if strings.HasSuffix(e.Name(), newLinkSuffix) {
-			files[e.Name()] = 0
+	err := s.partDir.list(".", func(info fs.FileInfo) {
+		name := info.Name()
+		if strings.HasSuffix(name, newLinkSuffix) {
+			files[name] = 0
 		}
-		info, err := e.Info()
-		if err != nil || !info.Mode().IsRegular() {
+		if !info.Mode().IsRegular() {
 			return
 		}
-		name := e.Name()
 		files[name] = info.Size()
 		s.removeNotedCopy(info)
 		if strings.HasSuffix(name, metaSuffix) {

@@ -224,6 +224,9 @@ func (s *Store) loadState() (err error) {
 func (s *Store) loadJournal(in directory, name string) (err error) {
 	cfg := hooks.Of(&s.cfg)
 	isTrackable, now := sync.OnceValue(s.files.isTrackable), time.Now()
+	if info, err := in.root.Lstat(filepath.FromSlash(name)); err == nil {
+		s.index.reserve(int(min(info.Size()/usualFrame, maxReserved)))
+	}
 	s.index.journal, err = openJournal(in, name, s.log, func(r *record) {
 		if r.tracking == disk.Presumed && (r.at.stamp.isRecent(now) || !isTrackable()) {
 			r.exact = false // It could also miss the next write.

@@ -101,7 +101,7 @@ func (s *Store) isRemoved() bool {
 		return false
 	}
 	isEmpty := true
-	_ = s.files.list(".", func(fs.DirEntry) { isEmpty = false }) // A removed directory may be unreadable.
+	_ = s.files.list(".", func(fs.FileInfo) { isEmpty = false }) // A removed directory may be unreadable.
 	return isEmpty
 }
 

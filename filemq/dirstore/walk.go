@@ -25,26 +25,30 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 		if dir != "." {
 			prefix = dir + "/"
 		}
-		err := l.s.files.list(dir, func(e fs.DirEntry) {
+		err := l.s.files.list(dir, func(e fs.FileInfo) {
 			name := l.s.claimedName(prefix + e.Name())
 			isHidden := !l.s.cfg.AllNames && hidden(e.Name())
 			switch {
+			case e.Name() == ownDir && !e.IsDir():
+				l.skipped.Unpublished++
 			case e.Name() == ownDir || ctx.Err() != nil || l.s.excludes(name, e.IsDir()):
 			case isHidden:
 				l.skipped.Hidden++
 			case e.IsDir():
 				if err := l.s.rules.check(name); err != nil {
+					l.skipped.Unpublished++
 					l.logProblem(name, "directory cannot be published", err)
 					return
 				}
 				todo = append(todo, name)
-			case l.s.files.isFile(e.Type()):
+			case l.s.files.isFile(e.Mode()):
 				l.entry(name, e, visit)
 			default:
-				l.skip(name, e.Type())
+				l.skip(name, e.Mode().Type())
 			}
 		})
 		if err != nil {
+			l.skipped.Unpublished++
 			blind[dir] = true
 		}
 		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
@@ -62,9 +66,10 @@ func (l *scanner) reportDir(name string) {
 }
 
 // entry visits one file of a directory.
-func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at fileState)) {
+func (l *scanner) entry(name string, info fs.FileInfo, visit func(name string, at fileState)) {
 	file, isLink := l.s.rules.published(name)
 	if err := l.s.rules.check(file); err != nil {
+		l.skipped.Unpublished++
 		l.logProblem(name, "file cannot be published", err)
 		return
 	}
@@ -76,12 +81,10 @@ func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at f
 		}
 		return
 	}
-	if info, err := e.Info(); err == nil { // otherwise, it was removed meanwhile
-		if !clock.IsClosed(l.s.ready) {
-			l.s.noteFirstSight(name, info)
-		}
-		visit(name, fileState{stamp: stampOf(info)})
+	if !clock.IsClosed(l.s.ready) {
+		l.s.noteFirstSight(name, info)
 	}
+	visit(name, fileState{stamp: stampOf(info)})
 }
 
 // excludes calls hooks.StoreConfig.Excludes.

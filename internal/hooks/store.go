@@ -149,6 +149,7 @@ type StoreConfig[Digest any] struct {
 	// version counts as delivered. A digest is zero if the timestamps show an edit in place.
 	FirstDigests map[string]Digest
 	// JournalIn, if it is not nil, is the directory of another open store, in which a read-only store keeps its journal.
+	// Such a store must not open files before its first scan has ended.
 	JournalIn *os.Root
 
 	// NeedsChangeTime makes the store read a file that has no change time, whatever its journal says.
@@ -190,8 +191,13 @@ type StoreConfig[Digest any] struct {
 	OnSkipped func(Skipped)
 }
 
-// Skipped counts the entries that a scan has left out because of their kind. A directory counts once.
-type Skipped struct{ Hidden, Links, Special int }
+// Skipped counts the entries that a scan has left out. A directory counts once.
+type Skipped struct {
+	Hidden, Links, Special int // because of their kind
+	// Unpublished counts the others that the index lacks as they were found: those that are new, changed or
+	// unreadable, or have an unsupported name.
+	Unpublished int
+}
 
 // Preserve selects how a store applies the modes of received entries.
 type Preserve int

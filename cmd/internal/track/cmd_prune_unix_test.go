@@ -35,6 +35,41 @@ func TestMirrorNeedsNoStateInItsSource(t *testing.T) {
 	check.Equal(t, "the copy", hosttest.Tree(t, dst), "a=a d/edited=mine")
 }
 
+// A run lists its source only once if that scan finds nothing to do, so the scan must notice each kind of work.
+func TestOnceNoticesASingleChangeInASettledTree(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	for name, c := range map[string]struct {
+		change func(t *testing.T, src, dst string)
+		code   int
+		text   string
+		tree   string
+	}{
+		"nothing":          {func(*testing.T, string, string) {}, 0, "deleted 0 files", "d/a=d/a"},
+		"new file":         {func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "d/b") }, 0, "d/b", "d/a=d/a d/b=d/b"},
+		"removed copy":     {func(t *testing.T, _, dst string) { remove(t, dst+"/d/a") }, 0, "d/a", "d/a=d/a"},
+		"unsupported file": {func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "d/\x01") }, 1, "could not copy 1 file", "d/a=d/a"},
+		"unsupported directory": {
+			func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "\x01/b") }, 1, "could not copy 1 file", "d/a=d/a",
+		},
+		"blocked directory": {func(t *testing.T, src, dst string) {
+			check.NoError(t, os.Mkdir(src+"/e", 0o755))
+			hosttest.WriteFile(t, dst+"/e", "mine")
+		}, 1, ": e/;", "d/a=d/a e=mine"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			src, dst := t.TempDir(), t.TempDir()
+			hosttest.WriteFiles(t, src, "d/a")
+			mirrorOnce(t, src, dst, 0)
+			mirrorOnce(t, src, dst, 0)
+			c.change(t, src, dst)
+			mirrorOnce(t, src, dst, c.code, c.text)
+			check.Equal(t, "the copy", hosttest.Tree(t, dst), c.tree)
+		})
+	}
+}
+
 // A daemon records these changes of the copies, so the next run finds both trees as their journals describe them.
 func TestOnceRepairsCopiesWhoseChangesAreInTheJournal(t *testing.T) {
 	t.Parallel()

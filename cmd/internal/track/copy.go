@@ -49,6 +49,7 @@ type trackedCopy struct {
 	inherited map[string]filemq.SHA256
 	outdated  map[string]filemq.SHA256 // see noteOutdated
 	differing map[string]bool          // see findSettled
+	firstScan *firstScan               // nil without Mirror.Once
 
 	// These are nil without Mirror.Prune.
 	pruner *pruner
@@ -60,6 +61,9 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	c := &trackedCopy{log: log, source: t.Source, exclude: t.Exclude, hasLinks: t.Archive, adopts: t.Adopt, outdated: map[string]filemq.SHA256{}}
 	c.isNew = disk.IsEmptyDir(dir)
 	c.mounts, _ = mounts.Open(t.Source) // the source's store reports the error
+	if t.Once {
+		c.firstScan = &firstScan{}
+	}
 	if t.Prune {
 		present, _ := mounts.Open("") // Without a directory, it cannot fail.
 		c.pruner = &pruner{dst: c, source: transfer.MirrorSource{Dir: t.Source, Exclude: t.Exclude, Mounts: present}}

@@ -346,9 +346,13 @@ func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 		hooks.Of(&cfg).JournalIn = dst.receipts.Root()
 		hooks.Of(&cfg).KeepsCopies = true
 	}
-	hooks.Of(&cfg).OnSkipped = transfer.ReportSkipped(dst.log, t.Source, "pass --archive to copy links")
+	report := transfer.ReportSkipped(dst.log, t.Source, "pass --archive to copy links")
+	hooks.Of(&cfg).OnSkipped = func(n hooks.Skipped) {
+		dst.firstScan.end(n)
+		report(n)
+	}
 	hooks.Of(&cfg).AnnouncesModes = true
-	hooks.Of(&cfg).OnDir = dst.mirrorDir
+	hooks.Of(&cfg).OnDir = func(name string) { dst.firstScan.addDir(name, dst.mirrorDir(name)) }
 	store, err := dirstore.Open(cfg)
 	dst.src.Store(store)
 	isUnwritable := !cfg.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))

@@ -97,6 +97,12 @@ func (c *trackedCopy) sourceDirMode(name string) (_ disk.Access, isDir bool) {
 	return disk.AccessOf(info), info.IsDir()
 }
 
+// peek describes a name in the copy with a single system call. It follows a link in place of a parent, so any change
+// needs a lookup of its own.
+func (c *trackedCopy) peek(name string) (fs.FileInfo, error) {
+	return os.Lstat(filepath.Join(c.receipts.Root().Name(), filepath.FromSlash(name)))
+}
+
 // keepsDir reports whether the source has a directory, or might have it. A pruner decides that itself.
 func (c *trackedCopy) keepsDir(name string) bool {
 	if c.pruner != nil || c.mounts.Lost(name) != "" || c.exclude.Match(name, true) {
@@ -168,8 +174,8 @@ func (c *trackedCopy) context(ctx context.Context) context.Context {
 }
 
 // mirrorDir copies a directory of the source with its mode, but without its entries. For the source
-// itself, it removes the empty copies of the directories that are gone.
-func (c *trackedCopy) mirrorDir(name string) {
+// itself, it removes the empty copies of the directories that are gone. It reports whether the copy was already right.
+func (c *trackedCopy) mirrorDir(name string) (wasCurrent bool) {
 	if name == "." {
 		c.mounts.Update()
 		if c.pruner != nil {
@@ -177,21 +183,21 @@ func (c *trackedCopy) mirrorDir(name string) {
 		} else {
 			hooks.Of(c.Store).PruneDirs()
 		}
-		return
+		return true
 	}
 	mode, isDir := c.sourceDirMode(name)
 	if isDir && c.adopts {
 		c.warnOnce("cannot adopt a directory", name, hooks.Of(c.Store).AdoptDir(context.Background(), name))
 	}
-	have, err := c.receipts.Lstat(name)
+	have, err := c.peek(name) // If a parent is a link, that directory differs already.
 	switch {
 	case !isDir:
-		return
+		return false
 	case err == nil && have.IsDir() && dirRule(mode, disk.AccessOf(have)).IsSetIn(disk.AccessOf(have)):
-		return
+		return !c.adopts
 	case err == nil && have.IsDir():
 		if c.mounts.Update(); c.mounts.Lost(name) != "" {
-			return // the copy keeps the mode of the unmounted file system
+			return false // the copy keeps the mode of the unmounted file system
 		}
 	}
 	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(c.delayOpening(name, mode))})
@@ -199,11 +205,12 @@ func (c *trackedCopy) mirrorDir(name string) {
 	err = c.SetModes(ctx, e)
 	if errors.Is(err, fs.ErrExist) {
 		if isEarly := c.makeWay(ctx, name, true); isEarly {
-			return // The deletion copies the directory.
+			return false // The deletion copies the directory.
 		}
 		err = c.SetModes(ctx, e)
 	}
 	c.warnOnce("cannot copy a directory", name, err)
+	return false
 }
 
 // mirrorTree copies a directory of the source and those below it, without their files. It returns the

@@ -76,8 +76,7 @@ func (o *openings) waiting() map[string]opening {
 
 // delayOpening returns what the copy of a directory may have of the source's access now.
 func (c *trackedCopy) delayOpening(dir string, source disk.Access) disk.Access {
-	// This runs for each parent of each file, so it avoids the system calls of a root. A link can only cause a delay.
-	have, err := os.Lstat(filepath.Join(c.receipts.Root().Name(), filepath.FromSlash(dir)))
+	have, err := c.peek(dir) // A link can only cause a delay.
 	if err != nil || !have.IsDir() || source.Mode&viewBits&^have.Mode() == 0 {
 		c.openings.forget(dir)
 		return source

@@ -108,7 +108,8 @@ func (p *pruner) digestOf(name string) string {
 // prune marks and deletes copies. It waits for the reader of the events.
 func (p *pruner) prune(ctx context.Context) {
 	view, began := p.dst.mirror, time.Now()
-	plan, err := p.source.Plan(p.digestOf, view.Copies(ctx, "", p.isUnpublished))
+	mayBeSurplusFile := func(name string) bool { return !strings.HasSuffix(name, "/") && p.isUnpublished(name) }
+	plan, err := p.source.Plan(p.digestOf, view.Copies(ctx, "", mayBeSurplusFile))
 	p.planTime = time.Since(began)
 	err = cmp.Or(err, view.Mark(ctx, plan.Mark))
 	result := view.Prune(ctx, plan.Delete)

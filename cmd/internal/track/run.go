@@ -45,6 +45,7 @@ type trackRun struct {
 	impossible []string               // see listSource
 	undeleted  []string               // the copies that have yet to be deleted
 	hasFailed  map[string]bool        // the pending files whose next attempt does not count as progress
+	isSettled  bool                   // the first scan has found nothing to copy, so the source need not be listed again
 	isOver     bool                   // waiting any longer would not change the result
 }
 
@@ -154,12 +155,27 @@ func (t *trackRun) during(work func()) error {
 
 // list lists the files that need a copy, unless that has been done.
 func (t *trackRun) list() (err error) {
-	if t.pending == nil {
-		t.pending, t.impossible, err = t.listSource(t.src, t.dst)
-		t.listed = slices.Collect(maps.Keys(t.pending))
-		t.hasFailed = map[string]bool{}
+	if t.pending != nil {
+		return nil
 	}
+	t.hasFailed = map[string]bool{}
+	t.isSettled = t.dst.differing != nil && t.dst.firstScan.isQuiet() && t.src.isEmpty()
+	if t.isSettled {
+		t.pending = map[string]fs.FileInfo{}
+		return nil
+	}
+	t.pending, t.impossible, err = t.listSource(t.src, t.dst)
+	t.listed = slices.Collect(maps.Keys(t.pending))
 	return err
+}
+
+// finishDirs is trackedCopy.mirrorTree for the whole source.
+func (t *trackRun) finishDirs() (copied, missing []string) {
+	if !t.isSettled {
+		return t.dst.mirrorTree(".")
+	}
+	t.dst.mirrorDir(".")
+	return t.dst.firstScan.dirs, nil
 }
 
 // awaitCopies returns once the copy is complete, its missing files make no progress, or ctx is done. settle
@@ -249,7 +265,7 @@ func (t *trackRun) finish(ctx context.Context, timeout time.Duration) error {
 		err = t.poll(func() bool { return time.Now().After(end) })
 	}
 	t.out.Clear()
-	dirs, missing := t.dst.mirrorTree(".")
+	dirs, missing := t.finishDirs()
 	if err == nil {
 		err = t.dst.flush(t.listed, dirs)
 	}

@@ -2,11 +2,11 @@ package track
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -18,23 +18,56 @@ import (
 // A file is settled if an earlier run has copied it, and the first scans have found both it and its copy
 // untouched. With Once, nothing else looks at such a file, so that a run costs little more than the two scans.
 
+// A firstScan is what the first scan of the source has found. The scanner writes it, and others may read it once
+// the store has returned a snapshot. A nil firstScan records nothing.
+type firstScan struct {
+	dirs    []string // each with a final slash
+	hasWork bool     // a file was new or changed, a directory differed from its copy, or an entry cannot be copied
+	isOver  bool
+}
+
+func (s *firstScan) addDir(name string, wasCurrent bool) {
+	if s != nil && !s.isOver {
+		s.dirs = append(s.dirs, name+"/")
+		s.hasWork = s.hasWork || !wasCurrent
+	}
+}
+
+func (s *firstScan) end(skipped hooks.Skipped) {
+	if s != nil && !s.isOver {
+		s.isOver = true
+		s.hasWork = s.hasWork || skipped.Unpublished > 0
+	}
+}
+
+// isQuiet reports whether the source's store knows all files as they are, and all directories have their copies.
+func (s *firstScan) isQuiet() bool { return s.isOver && !s.hasWork }
+
 // findSettled sets c.differing, unless ctx ends before both stores have been scanned.
 func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
 	differing := map[string]bool{}
-	collect := func(store *dirstore.Store, isSettled func(name string) bool) error {
-		_, _, err := hooks.Of(store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
-			if !isUntouched || !isSettled(name) {
+	var err error
+	// collect adds the other names of a store to differing, and returns how many are untouched and pass the test.
+	collect := func(store *dirstore.Store, passes func(name string) bool) (passed int) {
+		_, _, listErr := hooks.Of(store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
+			if isUntouched && passes(name) {
+				passed++
+			} else {
 				differing[name] = true
 			}
 			return false
 		})
-		return err
+		err = cmp.Or(err, listErr)
+		return passed
 	}
-	hasCopy := func(name string) bool {
-		_, exists := hooks.Of(c.Store).Indexed(name)
-		return exists
+	untouched := collect(src, func(string) bool { return true })
+	if settled := collect(c.Store, func(name string) bool { return c.isSettled(src, name) }); settled < untouched {
+		collect(src, func(name string) bool {
+			_, hasCopy := hooks.Of(c.Store).Indexed(name)
+			return hasCopy
+		})
 	}
-	if collect(src, hasCopy) == nil && collect(c.Store, func(name string) bool { return c.isSettled(src, name) }) == nil {
+	if err == nil {
 		c.differing = differing
 	}
 }
@@ -73,6 +106,12 @@ func (u unsettled) omits(name string) bool {
 	return !u.includes(name, f.IsUntouched)
 }
 
+// isEmpty reports whether all files are settled.
+func (u unsettled) isEmpty() bool {
+	st, err := u.Snapshot(context.Background())
+	return err == nil && !slices.ContainsFunc(st.Entries, func(e filemq.Entry) bool { return !e.Deleted })
+}
+
 // Snapshot implements filemq.Source.
 func (u unsettled) Snapshot(ctx context.Context) (filemq.State, error) {
 	entries, revision, err := hooks.Of(u.Store).SnapshotOf(ctx, u.includes)
@@ -87,8 +126,9 @@ const flushedName = ".filemq/flushed"
 func (c *trackedCopy) flush(files, dirs []string) error {
 	state := sha256.New()
 	isKnown := true
+	slices.Sort(dirs)
 	for _, dir := range dirs {
-		info, err := c.receipts.Lstat(strings.TrimSuffix(dir, "/"))
+		info, err := c.peek(dir) // Any other directory has another version.
 		if isKnown = err == nil && disk.VersionOf(info).HasChangeTime(); !isKnown {
 			break
 		}

@@ -92,8 +92,18 @@ func (f *Finder) Open(name string, flag int) *os.File {
 	if f == nil || f.dir == nil {
 		return nil
 	}
-	file, _ := openBeneath(f.dir, name, flag)
+	file, _ := openBeneath(f.dir, name, flag, name)
 	return file
+}
+
+// OpenDir is like Open, for a directory that is to be listed. Its Name is a path, because package os may use
+// that to look up the entries.
+func (f *Finder) OpenDir(name string) *os.File {
+	if f == nil || f.dir == nil {
+		return nil
+	}
+	dir, _ := openBeneath(f.dir, name, os.O_RDONLY, f.root.Name()+"/"+name)
+	return dir
 }
 
 // Close releases the Finder.

@@ -29,7 +29,7 @@ func openForLookups(root *os.Root) *os.File {
 
 // lstatBeneath implements Finder.Direct.
 func lstatBeneath(dir *os.File, name string) (info fs.FileInfo, ok bool) {
-	file, err := openBeneath(dir, name, unix.O_PATH)
+	file, err := openBeneath(dir, name, unix.O_PATH, name)
 	if err != nil {
 		return nil, errors.Is(err, unix.ENOENT)
 	}
@@ -38,8 +38,8 @@ func lstatBeneath(dir *os.File, name string) (info fs.FileInfo, ok bool) {
 	return info, err == nil
 }
 
-// openBeneath opens a name below dir without following any link.
-func openBeneath(dir *os.File, name string, flag int) (*os.File, error) {
+// openBeneath opens a name below dir without following any link. label becomes the Name of the file.
+func openBeneath(dir *os.File, name string, flag int, label string) (*os.File, error) {
 	raw, err := dir.SyscallConn()
 	if err != nil {
 		return nil, err
@@ -58,5 +58,5 @@ func openBeneath(dir *os.File, name string, flag int) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return os.NewFile(uintptr(fd), name), nil
+	return os.NewFile(uintptr(fd), label), nil
 }

@@ -13,4 +13,4 @@ func openForLookups(*os.Root) *os.File { return nil }
 
 func lstatBeneath(*os.File, string) (fs.FileInfo, bool) { return nil, false }
 
-func openBeneath(*os.File, string, int) (*os.File, error) { return nil, errors.ErrUnsupported }
+func openBeneath(*os.File, string, int, string) (*os.File, error) { return nil, errors.ErrUnsupported }

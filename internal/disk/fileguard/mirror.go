@@ -80,10 +80,11 @@ func (m *Mirror) diskIn(mark string) string {
 }
 
 // Copies yields the sender's files and then its directories, in no order. prefix is the top of the tree with a
-// final slash, or "". Files for which mustInspect is false are presumed intact.
+// final slash, or "". Copies for which mustInspect is false are presumed intact, and have no time or mode. It gets
+// the name of a directory with a final slash.
 func (m *Mirror) Copies(ctx context.Context, prefix string, mustInspect func(name string) bool) iter.Seq[mirror.Copy] {
 	return func(yield func(mirror.Copy) bool) {
-		for _, name := range m.log.Keys(prefix) {
+		for _, name := range m.Names(prefix) {
 			if !m.owns(name) {
 				continue
 			}
@@ -98,8 +99,8 @@ func (m *Mirror) Copies(ctx context.Context, prefix string, mustInspect func(nam
 		}
 		for name, mark := range m.Hooks.OwnedDirs(ctx, prefix) {
 			c := mirror.Copy{Name: cmp.Or(name[min(len(prefix), len(name)):], "."), State: mirror.Directory, Disk: m.diskIn(mark)}
-			if info, err := m.Lstat(name); err == nil && info.IsDir() {
-				describe(&c, info)
+			if mustInspect(name + "/") {
+				m.inspectDir(name, &c)
 			}
 			if !yield(c) {
 				return
@@ -127,6 +128,12 @@ func (m *Mirror) inspect(ctx context.Context, r Receipt, c *mirror.Copy) {
 		c.SHA256 = present.String()
 	}
 	describe(c, info)
+}
+
+func (m *Mirror) inspectDir(name string, c *mirror.Copy) {
+	if info, err := m.Lstat(name); err == nil && info.IsDir() {
+		describe(c, info)
+	}
 }
 
 func describe(c *mirror.Copy, info fs.FileInfo) {

@@ -49,6 +49,7 @@ func TestOnceNoticesASingleChangeInASettledTree(t *testing.T) {
 		"new file":         {func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "d/b") }, 0, "d/b", "d/a=d/a d/b=d/b"},
 		"removed copy":     {func(t *testing.T, _, dst string) { remove(t, dst+"/d/a") }, 0, "d/a", "d/a=d/a"},
 		"unsupported file": {func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "d/\x01") }, 1, "could not copy 1 file", "d/a=d/a"},
+		"forgotten copy":   {func(t *testing.T, _, dst string) { remove(t, dst+"/d/a", dst+"/.filemq/journal") }, 0, "d/a", "d/a=d/a"},
 		"unsupported directory": {
 			func(t *testing.T, src, _ string) { hosttest.WriteFiles(t, src, "\x01/b") }, 1, "could not copy 1 file", "d/a=d/a",
 		},

@@ -1,96 +1,144 @@
 package logsearch
 
 import (
-	"fmt"
-	"slices"
-	"strconv"
-	"strings"
+	"bytes"
+	"iter"
 
-	"github.com/zyremesh/go-zyre/internal/text/logwords"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
 )
 
-// A field is a record's text, or one value of an attribute. A phrase never spans two fields.
-type field struct {
-	path  string   // the folded keys that lead to it, as in ".request.id."
-	value string   // folded
-	words []string // the words of path and value; nil until they are needed
+// Fields holds one record in the form in which it is searched. A field is the record's text, or one value of an
+// attribute, and a phrase never spans two fields. The zero value is ready to use, and reuses its memory for the next
+// record. It is not safe for concurrent use.
+type Fields struct {
+	folded []byte  // all fields
+	list   []field // their positions in folded
+	path   []byte  // the folded keys that lead to the current value, as in ".request.id."
+	folder folder
+	// isPlain is true if the content has no escape sequences, and was folded as a whole, which is faster.
+	isPlain bool
+
+	lower, unquoted, unescaped []byte // scratch
 }
 
-type fields []field
+// A field consists of its path, from start, and its value.
+type field struct{ start, value, end int }
 
-func fieldsOf(text string, attrs map[string]any) fields {
-	return make(fields, 0, 2+len(attrs)).with(".", text).with(".", attrs)
-}
-
-// with appends the fields of a value. They have the words that store.AppendRecord indexes.
-func (all fields) with(path string, value any) fields {
-	text := ""
-	switch value := value.(type) {
-	case nil:
-	case map[string]any:
-		for key, inner := range value {
-			all = all.with(path+folded(key)+".", inner)
-		}
-	case []any:
-		for _, inner := range value {
-			all = all.with(path, inner)
-		}
-	case float64:
-		text = strconv.FormatFloat(value, 'g', -1, 64)
-	case string:
-		text = folded(value)
-		if strings.Contains(value, `\`) {
-			all = append(all, field{path: path, value: folded(usertext.Unescaped(value))})
-		}
-	default:
-		text = fmt.Sprint(value)
+// Set replaces the fields with those of a record. content is its text as a JSON string, followed by a comma and the
+// result of store.AppendAttrs if it has attributes.
+func (f *Fields) Set(content []byte) {
+	f.folded = f.folded[:0]
+	f.list = f.list[:0]
+	f.path = append(f.path[:0], '.')
+	f.isPlain = bytes.IndexByte(content, '\\') < 0
+	if f.isPlain {
+		f.lower, f.isPlain = appendLower(f.lower[:0], content)
 	}
-	return append(all, field{path: path, value: text})
+	if f.isPlain {
+		content = f.lower
+	}
+	if rest := f.addString(content); len(rest) > 0 {
+		f.addValue(rest[1:])
+	}
 }
 
-func (all fields) satisfy(conditions []condition) bool {
-	return !slices.ContainsFunc(conditions, all.lack)
-}
-
-func (all fields) lack(c condition) bool {
-	for i := range all {
-		if all[i].satisfies(c) {
-			return false
+// All iterates over the folded fields, each with the keys that lead to it. Their words consist of the bytes for which
+// IsWordByte is true.
+func (f *Fields) All() iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for _, each := range f.list {
+			if !yield(f.folded[each.start:each.end]) {
+				return
+			}
 		}
 	}
-	return true
 }
 
-func (f *field) satisfies(c condition) bool {
-	if c.key == "" {
-		if f.words == nil {
-			f.words = wordsOf(f.path + f.value)
+// addValue adds the fields of the value that json starts with, and returns what follows it.
+func (f *Fields) addValue(json []byte) (rest []byte) {
+	if len(json) == 0 {
+		return nil
+	}
+	switch json[0] {
+	case '"':
+		return f.addString(json)
+	case '{':
+		return f.addMembers(json, '}', f.addPair)
+	case '[':
+		return f.addMembers(json, ']', f.addValue)
+	}
+	end := 0
+	for end < len(json) && json[end] != ',' && json[end] != '}' && json[end] != ']' {
+		end++
+	}
+	literal := bytes.TrimSuffix(json[:end], []byte(".0")) // It only marks a float64.
+	if string(literal) == "null" {
+		literal = nil
+	}
+	f.add(literal)
+	return json[end:]
+}
+
+// addMembers adds an object or an array. An empty one is an empty field, so that a search for its key finds it.
+func (f *Fields) addMembers(json []byte, closer byte, addMember func([]byte) []byte) (rest []byte) {
+	rest = json[1:]
+	if len(rest) > 0 && rest[0] == closer {
+		f.add(nil)
+	}
+	for len(rest) > 0 && rest[0] != closer {
+		rest = addMember(rest)
+		if len(rest) == 0 || rest[0] != ',' {
+			break
 		}
-		return hasPhrase(f.words, c.phrase)
+		rest = rest[1:]
 	}
-	if _, innerKeys, hasKey := strings.Cut(f.path, "."+c.key+"."); hasKey {
-		return hasPhrase(wordsOf(innerKeys+f.value), c.phrase)
-	}
-	return hasPair(f.value, c.key, c.phrase)
+	return rest[min(1, len(rest)):]
 }
 
-func wordsOf(text string) []string {
-	return strings.Fields(string(logwords.Append(make([]byte, 0, len(text)+1), text)))
+func (f *Fields) addPair(json []byte) (rest []byte) {
+	key, rest := jsonstring.Cut(json)
+	if len(rest) == 0 {
+		return nil
+	}
+	if f.hasEscapes(key) {
+		f.unquoted = jsonstring.AppendUnquoted(f.unquoted[:0], key)
+		key = f.unquoted
+	}
+	outer := len(f.path)
+	f.path = append(f.appendFolded(f.path, key), '.')
+	rest = f.addValue(rest[1:])
+	f.path = f.path[:outer]
+	return rest
 }
 
-func hasPhrase(words []string, phrase []term) bool {
-	for ; len(words) >= len(phrase); words = words[1:] {
-		if slices.EqualFunc(words[:len(phrase)], phrase, matchesTerm) {
-			return true
-		}
+// addString adds a string. A backslash in it may begin an escape sequence, as in a JSON line, or separate directories,
+// so both readings are fields.
+func (f *Fields) addString(json []byte) (rest []byte) {
+	text, rest := jsonstring.Cut(json)
+	if !f.hasEscapes(text) {
+		f.add(text)
+		return rest
 	}
-	return false
+	f.unquoted = jsonstring.AppendUnquoted(f.unquoted[:0], text)
+	f.add(f.unquoted)
+	if bytes.IndexByte(f.unquoted, '\\') >= 0 {
+		f.unescaped = jsonstring.AppendUnquoted(f.unescaped[:0], f.unquoted)
+		f.add(f.unescaped)
+	}
+	return rest
 }
 
-func matchesTerm(word string, t term) bool {
-	if t.isPrefix {
-		return strings.HasPrefix(word, t.word)
+func (f *Fields) hasEscapes(quoted []byte) bool { return !f.isPlain && bytes.IndexByte(quoted, '\\') >= 0 }
+
+func (f *Fields) appendFolded(dst, text []byte) []byte {
+	if f.isPlain {
+		return append(dst, text...)
 	}
-	return word == t.word
+	return f.folder.append(dst, text)
+}
+
+func (f *Fields) add(value []byte) {
+	start := len(f.folded)
+	f.folded = f.appendFolded(append(f.folded, f.path...), value)
+	f.list = append(f.list, field{start, start + len(f.path), len(f.folded)})
 }

@@ -1,14 +1,18 @@
 package logsearch
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
 	"github.com/zyremesh/go-zyre/internal/text/logwords"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // pattern compiles expr on first use, so that other commands do not pay for it when they start.
@@ -32,21 +36,48 @@ type Search struct {
 	unwanted [][]condition
 }
 
-// A condition requires adjacent words, in the value of key unless that is empty.
+// A condition requires adjacent words, in the value of key unless that is nil.
 type condition struct {
-	key    string
-	phrase []term
+	key       []byte
+	dottedKey []byte // as it occurs in the path of a field
+	phrase    []Term
+	anchor    []byte // occurs in every field in which the condition holds
 }
 
-type term struct {
-	word     string
-	isPrefix bool
+func newCondition(key string, phrase []Term) condition {
+	c := condition{phrase: phrase}
+	for _, term := range phrase {
+		c.considerAnchor(term.Word)
+	}
+	if key == "" {
+		return c
+	}
+	c.dottedKey = append(new(folder).append([]byte{'.'}, []byte(key)), '.')
+	c.key = c.dottedKey[1 : len(c.dottedKey)-1]
+	for part := range bytes.SplitSeq(c.key, []byte{'.'}) {
+		c.considerAnchor(part)
+	}
+	return c
+}
+
+// considerAnchor prefers long anchors, because they are found faster, and reject more fields.
+func (c *condition) considerAnchor(text []byte) {
+	if len(text) > len(c.anchor) {
+		c.anchor = text
+	}
+}
+
+// A Term is one folded word of a search.
+type Term struct {
+	Word     []byte
+	IsPrefix bool // also matches longer words
 }
 
 // New returns the search for records that match text, as described for store.Filter.Text, and none of not. It ignores
 // empty strings.
 func New(text string, not []string) Search {
 	s := Search{wanted: parse(text)}
+	order.Sort(s.wanted, func(a, b condition) int { return len(b.anchor) - len(a.anchor) })
 	for _, each := range not {
 		if conditions := parse(each); len(conditions) > 0 {
 			s.unwanted = append(s.unwanted, conditions)
@@ -57,7 +88,7 @@ func New(text string, not []string) Search {
 
 // BeyondWords returns the part of a search that an index of words cannot decide.
 func BeyondWords(text string) Search {
-	isWord := func(c condition) bool { return c.key == "" && len(c.phrase) < 2 }
+	isWord := func(c condition) bool { return c.key == nil && len(c.phrase) < 2 }
 	return Search{wanted: slices.DeleteFunc(parse(text), isWord)}
 }
 
@@ -69,9 +100,38 @@ func (s Search) Matches(text string, attrs map[string]any) bool {
 	if s.IsZero() {
 		return true
 	}
-	all := fieldsOf(text, attrs)
-	return all.satisfy(s.wanted) && !slices.ContainsFunc(s.unwanted, all.satisfy)
+	content := jsonstring.Append(nil, text)
+	if len(attrs) > 0 {
+		content = store.AppendAttrs(append(content, ','), attrs)
+	}
+	fields := spareFields.Get().(*Fields)
+	defer spareFields.Put(fields)
+	return s.MatchesContent(fields, content)
 }
+
+var spareFields = sync.Pool{New: func() any { return new(Fields) }}
+
+// MatchesContent is like Matches, for a record in the form that Fields.Set accepts. It overwrites scratch.
+func (s Search) MatchesContent(scratch *Fields, content []byte) bool {
+	if s.IsZero() {
+		return true
+	}
+	scratch.Set(content)
+	return scratch.satisfy(s.wanted) && !slices.ContainsFunc(s.unwanted, scratch.satisfy)
+}
+
+// Phrases returns sequences of adjacent words that every record that s selects has in its Fields.
+func (s Search) Phrases() (all [][]Term) {
+	for _, c := range s.wanted {
+		all = append(all, c.phrase)
+		for _, word := range wordsOf(string(c.key)) {
+			all = append(all, []Term{{Word: word}})
+		}
+	}
+	return all
+}
+
+func wordsOf(text string) [][]byte { return bytes.Fields(logwords.Append(nil, text)) }
 
 func folded(text string) string { return usertext.Fold(usertext.WithoutEscapes(text)) }
 
@@ -86,14 +146,14 @@ func parse(search string) (all []condition) {
 		token, isKey := strings.CutSuffix(rest[at[0]:at[1]], "=")
 		rest = rest[at[1]:]
 		if !isKey {
-			all = append(all, condition{phrase: phraseOf(token)})
+			all = append(all, newCondition("", phraseOf(token)))
 			continue
 		}
 		key := strings.Trim(token, `"`)
-		value := rest[:valueLength(rest, logfmtEnd())]
+		value := rest[:valueLength([]byte(rest), endsLogfmtValue)]
 		rest = rest[len(value):]
 		if phrase := phraseOf(value); len(phrase) == 0 || value[0] == '"' {
-			all = append(all, condition{key, phrase})
+			all = append(all, newCondition(key, phrase))
 		} else {
 			all = appendUnquoted(all, key, value)
 		}
@@ -103,26 +163,28 @@ func parse(search string) (all []condition) {
 // appendUnquoted appends the conditions for words that may occur in any order, unless punctuation joins them.
 func appendUnquoted(all []condition, key, text string) []condition {
 	for _, word := range phraseOf(text) {
-		all = append(all, condition{key, []term{word}})
+		all = append(all, newCondition(key, []Term{word}))
 	}
 	for _, joined := range joinedWords().FindAllString(text, -1) {
 		if phrase := phraseOf(joined); len(phrase) > 1 {
-			all = append(all, condition{key, phrase})
+			all = append(all, newCondition(key, phrase))
 		}
 	}
 	return all
 }
 
-func phraseOf(text string) (phrase []term) {
+func phraseOf(text string) (phrase []Term) {
 	for part := range strings.SplitAfterSeq(text, "*") {
 		for _, word := range wordsOf(part) {
 			// In a script without spaces, a single character is a prefix of the pairs that start with it.
-			first, size := utf8.DecodeRuneInString(word)
-			phrase = append(phrase, term{word, logwords.IsUnspaced(first) && size == len(word)})
+			first, size := utf8.DecodeRune(word)
+			isCharacter := logwords.IsUnspaced(first) && size == len(word)
+			isTruncated := len(word) >= logwords.MaxLength
+			phrase = append(phrase, Term{word, isCharacter || isTruncated})
 		}
 		before, hasStar := strings.CutSuffix(part, "*")
 		if last, _ := utf8.DecodeLastRuneInString(before); hasStar && logwords.IsPart(last) {
-			phrase[len(phrase)-1].isPrefix = true
+			phrase[len(phrase)-1].IsPrefix = true
 		}
 	}
 	return phrase

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
 	"github.com/zyremesh/go-zyre/internal/text/logwords"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -91,22 +92,6 @@ func (t Term) split(tokenized []byte) (words []Term, unspaced bool) {
 	return words, unspaced
 }
 
-// In reports whether words, the result of AppendRecord, contain t.
-func (t Term) In(words []byte) bool {
-	split, _ := t.split(AppendWords(nil, t.Word))
-	return !slices.ContainsFunc(split, func(w Term) bool {
-		for rest, word := words, " "+w.Word; ; {
-			i := bytes.Index(rest, []byte(word))
-			if i < 0 {
-				return true
-			}
-			if rest = rest[i+len(word):]; w.Prefix || len(rest) == 0 || rest[0] == ' ' {
-				return false
-			}
-		}
-	})
-}
-
 // Expression builds a full-text query for all terms, using a database's operators and, or and its
 // quoting function word.
 func Expression(terms []Term, and, or string, word func(Term) string) string {
@@ -157,7 +142,7 @@ func AppendRecord(dst []byte, r *zrelog.Record) []byte {
 func appendReadings(dst []byte, text string) []byte {
 	dst = AppendWords(dst, text)
 	if strings.Contains(text, `\`) {
-		dst = AppendWords(dst, usertext.Unescaped(text))
+		dst = AppendWords(dst, string(jsonstring.AppendUnquoted(nil, []byte(text))))
 	}
 	return dst
 }

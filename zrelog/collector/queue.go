@@ -21,8 +21,9 @@ type queue struct {
 
 	mu    sync.Mutex
 	list  []zrelog.Record
+	taken int // how many records at the start of list are gone
 	bytes int
-	adds  []queueAdd   // the parts of list
+	adds  []queueAdd   // the parts of the others
 	room  clock.Signal // broadcast when there is room
 	isDue bool         // list must not wait for commitInterval
 
@@ -63,8 +64,11 @@ func countValues(v any) (n int) {
 	return n
 }
 
+// waiting returns the records in the queue. The caller must hold mu.
+func (q *queue) waiting() []zrelog.Record { return q.list[q.taken:] }
+
 // full reports whether the queue has reached a limit. The caller must hold mu.
-func (q *queue) full() bool { return len(q.list) >= q.maxRecords || q.bytes >= q.maxBytes }
+func (q *queue) full() bool { return len(q.waiting()) >= q.maxRecords || q.bytes >= q.maxBytes }
 
 // put waits for room and adds records with that size. If ctx ends, it drops them and reports false.
 func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int, u urgency) bool {
@@ -98,6 +102,9 @@ func (q *queue) try(records []zrelog.Record, bytes int, u urgency) bool {
 
 // add appends records, and wakes take. The caller must hold mu.
 func (q *queue) add(records []zrelog.Record, bytes int, u urgency) {
+	if len(records) > cap(q.list)-len(q.list) {
+		q.list = slices.Grow(q.list, max(len(records), len(q.list))) // Append would grow a long list by only a quarter.
+	}
 	q.list = append(q.list, records...)
 	q.added.Add(uint64(len(records)))
 	q.bytes += bytes
@@ -158,7 +165,7 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zre
 // one includes all that is spooled.
 func (q *queue) delay(batch int) bool {
 	q.mu.Lock()
-	waiting := q.list // Others only append to it.
+	waiting := q.waiting() // Others only append to it.
 	mayWait := !q.isDue && len(waiting) < batch && time.Now().Before(q.groupEnds)
 	q.mu.Unlock()
 	if !mayWait || len(waiting) == q.spooled {
@@ -185,7 +192,7 @@ func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) 
 	if len(q.list) == 0 {
 		return nil
 	}
-	if len(q.list) <= batch {
+	if len(q.list) <= batch && q.taken == 0 {
 		list = q.list
 		q.list = spare
 		q.adds = q.adds[:0]
@@ -198,10 +205,16 @@ func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) 
 		q.bytes -= q.adds[0].bytes
 		q.adds = q.adds[1:]
 	}
-	list = append(spare, q.list[:n]...)
-	clear(q.list[:n])
-	q.list = q.list[n:]
-	q.signal()
+	list = append(spare, q.waiting()[:n]...)
+	clear(q.waiting()[:n])
+	q.taken += n
+	if q.taken >= len(q.waiting()) { // Reusing the memory is faster than letting append replace it.
+		q.list = slices.Delete(q.list, 0, q.taken)
+		q.taken = 0
+	}
+	if len(q.list) > 0 {
+		q.signal()
+	}
 	return list
 }
 
@@ -209,5 +222,5 @@ func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) 
 func (q *queue) size() (records, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return len(q.list), q.bytes
+	return len(q.waiting()), q.bytes
 }

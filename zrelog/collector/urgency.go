@@ -7,7 +7,7 @@ import (
 )
 
 // commitInterval is the time from one call of the Sink to the next while only delayable lines arrive. A transaction
-// writes about 50 KB even for one line. With the 0.7 s for which "log write --parse" holds a line and the live
+// writes about ten pages even for one line. With the 0.7 s for which "log write --parse" holds a line and the live
 // page's interval, a line must still be visible within 2 s.
 const commitInterval = 750 * time.Millisecond
 

@@ -155,7 +155,7 @@ func (f *fold) links(when func(Cursor) time.Time) []Link {
 			continue
 		}
 		l := Link{Node: p.node, Peer: p.peer, Since: when(a.Place), State: zrelog.Enter}
-		if d, ok := f.doubted[p]; ok && a.Place.less(d.Place) {
+		if d, ok := f.doubted[p]; ok && a.Place.Compare(d.Place) < 0 {
 			l.State = d.Event
 		}
 		f.node(p.node)
@@ -185,7 +185,7 @@ func (f *fold) groups(facts []Fact) {
 			a.Peer = a.Node
 		}
 		in, met := f.entered[pair{a.Node, a.Peer}]
-		isOutsideSession := !met || in.Event != zrelog.Enter || a.Place.less(in.Place)
+		isOutsideSession := !met || in.Event != zrelog.Enter || a.Place.Compare(in.Place) < 0
 		switch {
 		case a.Event != zrelog.Join && a.Event != zrelog.Leave && a.Event != zrelog.Leader:
 			continue
@@ -193,7 +193,7 @@ func (f *fold) groups(facts []Fact) {
 			continue // from an earlier session
 		}
 		at := membership{pair{a.Node, a.Peer}, a.Group}
-		if b, ok := latest[at]; !ok || b.Place.less(a.Place) {
+		if b, ok := latest[at]; !ok || b.Place.Compare(a.Place) < 0 {
 			latest[at] = a
 		}
 	}
@@ -205,7 +205,7 @@ func (f *fold) groups(facts []Fact) {
 		}
 		n.Groups = append(n.Groups, at.group)
 		l, ok := leaders[at.group]
-		isLatest := !ok || l.Place.less(a.Place)
+		isLatest := !ok || l.Place.Compare(a.Place) < 0
 		if a.Event == zrelog.Leader && isLatest {
 			leaders[at.group] = a
 		}
@@ -214,12 +214,4 @@ func (f *fold) groups(facts []Fact) {
 		n := f.nodes[a.Peer]
 		n.Leads = append(n.Leads, group)
 	}
-}
-
-// less reports whether c is before d.
-func (c Cursor) less(d Cursor) bool {
-	if c.At != d.At {
-		return c.At < d.At
-	}
-	return c.Seq < d.Seq
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/hex"
@@ -75,6 +76,14 @@ const cursorBytes = 16
 
 // IsZero reports whether c is the zero Cursor.
 func (c Cursor) IsZero() bool { return c == Cursor{} }
+
+// Compare returns -1 if c is older than d, 1 if it is newer, and 0 if they are equal.
+func (c Cursor) Compare(d Cursor) int {
+	if c.At != d.At {
+		return cmp.Compare(c.At, d.At)
+	}
+	return cmp.Compare(c.Seq, d.Seq)
+}
 
 // String returns 32 hex digits, which ParseCursor reads.
 func (c Cursor) String() string {

@@ -3,6 +3,7 @@
 package logcmd
 
 import (
+	"encoding/base64"
 	"flag"
 	"fmt"
 	"io"
@@ -88,15 +89,17 @@ func (l *smallLog) fill() (free func()) {
 	return func() { check.NoError(l.T, os.Remove(file.Name())) }
 }
 
-// write starts to write numbered lines, with a padding of that size.
+// write starts to write numbered lines, with a padding that compresses to that size.
 func (l *smallLog) write(name string, lines, padding int) *clitest.Command {
 	return l.writeFrom(numberedLines(name, lines, padding))
 }
 
 func numberedLines(name string, lines, padding int) io.Reader {
 	var input strings.Builder
+	noise, random := make([]byte, padding), rand.NewChaCha8([32]byte{})
 	for i := range lines {
-		fmt.Fprintf(&input, "<%s-%d>%s\n", name, i, strings.Repeat(".", padding))
+		random.Read(noise)
+		fmt.Fprintf(&input, "<%s-%d>%s\n", name, i, base64.StdEncoding.EncodeToString(noise))
 	}
 	return strings.NewReader(input.String())
 }

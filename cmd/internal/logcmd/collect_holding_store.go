@@ -22,7 +22,7 @@ const (
 )
 
 // holdingStore reduces disk writes by batching STATUS records. An idle mesh reports nothing else,
-// and a transaction writes about 50 KB even for one record. The records stay in memory until
+// and a transaction writes about ten pages even for one record. The records stay in memory until
 // another kind of record arrives, a reader queries them, or holdTime has passed. If the collector
 // is killed, nodes send them again.
 type holdingStore struct {

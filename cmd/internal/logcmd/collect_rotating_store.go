@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -44,7 +43,10 @@ func openRotating(ctx context.Context, path string, options sqlite.Options) (sto
 	if err != nil {
 		return nil, err
 	}
-	s.file, err = s.open(ctx)
+	if s.lock != nil {
+		s.options.Lock = s.lock.File
+	}
+	s.file, err = sqlite.Open(ctx, path, s.options)
 	if err != nil {
 		_ = s.lock.Close() // nothing was written
 		return nil, err
@@ -52,20 +54,6 @@ func openRotating(ctx context.Context, path string, options sqlite.Options) (sto
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	s.done.Go(func() { s.watch(ctx) })
 	return s, nil
-}
-
-// open opens the log. Its lock file also holds the disk space with which a collector can start on a full disk.
-func (s *rotatingStore) open(ctx context.Context) (*sqlite.Store, error) {
-	canReserve := false
-	if s.lock != nil {
-		info, err := s.lock.Stat()
-		canReserve = err == nil && info.Size() == 0 && s.lock.Truncate(0) == nil // A file with content is not ours.
-	}
-	file, err := sqlite.Open(ctx, s.path, s.options)
-	if err == nil && canReserve {
-		hooks.Of(file).Reserve = s.lock.File
-	}
-	return file, err
 }
 
 // requested returns the time of the request, or the zero time if there is none.
@@ -118,7 +106,7 @@ func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
 	if requested {
 		s.awaitRotation(ctx)
 	}
-	file, err := s.open(context.WithoutCancel(ctx))
+	file, err := sqlite.Open(context.WithoutCancel(ctx), s.path, s.options)
 	if err != nil {
 		return err
 	}

@@ -93,7 +93,8 @@ func TestReadersSkipNodesThatHaveEnded(t *testing.T) {
 		p.stop(killed, "refused")
 		p.reportStatus()
 		p.deliver(t, s, 3)
-		log.exec(t, "UPDATE records SET attrs = '[0]' WHERE event = 4") // Reading an Exit is now an error.
+		change := map[bool]string{true: "facts SET time = 'text'", false: "records SET attrs = '[0]'"}[log.hasBlocks()]
+		log.exec(t, "UPDATE "+change+" WHERE event = 4") // Reading an Exit is now an error.
 		check.Equal(t, "nodes", presentNames(t, s, p.now.Add(2*time.Hour)), "gateway nas")
 	})
 }

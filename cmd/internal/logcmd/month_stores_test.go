@@ -3,8 +3,11 @@
 package logcmd
 
 import (
+	"bytes"
+	"compress/gzip"
 	"crypto/rand"
 	"database/sql"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,15 +20,26 @@ import (
 )
 
 // A testLog is a new log in one of the stores.
-type testLog struct{ storeFlags }
+type testLog struct {
+	storeFlags
 
-var storeKinds = []string{"SQLite", "PostgreSQL"}
+	keepsVersion bool // no collector opens it
+}
+
+var storeKinds = []string{"SQLite", "SQLite 3", "PostgreSQL"}
 
 func newTestLog(t testing.TB, kind string) *testLog {
-	if kind == "SQLite" {
-		return &testLog{storeFlags{db: filepath.Join(t.TempDir(), "mesh.db")}}
+	if strings.HasPrefix(kind, "SQLite") {
+		l := &testLog{storeFlags: storeFlags{db: filepath.Join(t.TempDir(), "mesh.db")}, keepsVersion: kind == "SQLite 3"}
+		if l.keepsVersion {
+			sample := check.Must(os.ReadFile("../../../zrelog/store/sqlite/testdata/v3.db.gz"))
+			check.NoError(t, os.WriteFile(l.db, check.Must(io.ReadAll(check.Must(gzip.NewReader(bytes.NewReader(sample))))), 0o600))
+			l.exec(t, "DELETE FROM records; DELETE FROM minutes; DELETE FROM arrivals; DELETE FROM sources; DELETE FROM nodes; "+
+				"INSERT INTO words(words) VALUES('delete-all')")
+		}
+		return l
 	}
-	l := &testLog{storeFlags{dsn: os.Getenv("ZYRE_TEST_POSTGRES"), schema: "month_" + strings.ToLower(rand.Text())}}
+	l := &testLog{storeFlags: storeFlags{dsn: os.Getenv("ZYRE_TEST_POSTGRES"), schema: "month_" + strings.ToLower(rand.Text())}}
 	if l.dsn == "" {
 		t.Skip("needs a PostgreSQL server: make postgres starts one")
 	}
@@ -40,7 +54,7 @@ func (l *testLog) command(args ...string) []string {
 
 // with opens the log for the duration of work.
 func (l *testLog) with(t testing.TB, canWrite bool, work func(store.Store)) {
-	s, err := l.open(t.Context(), openMode{create: canWrite, write: canWrite})
+	s, err := l.open(t.Context(), openMode{create: canWrite && !l.keepsVersion, write: canWrite})
 	check.NoError(t, err)
 	defer s.Close()
 	work(s)
@@ -58,8 +72,14 @@ func (l *testLog) exec(t testing.TB, statements string) {
 	check.NoError(t, err)
 }
 
-// downgrade removes what a log of release 0.6.0 lacks.
+func (l *testLog) hasBlocks() bool { return l.db != "" && !l.keepsVersion }
+
+// downgrade removes what a log of release 0.6.0 lacks, unless it has blocks. The next writer is a collector.
 func (l *testLog) downgrade(t testing.TB) {
+	if l.hasBlocks() {
+		return
+	}
+	l.keepsVersion = false
 	l.exec(t, "DROP INDEX nodes_name; DROP INDEX sources_name; DROP INDEX IF EXISTS records_presences")
 	for _, column := range []string{"first_filed", "alive_filed", "alive_received", "exit_received", "goodbye", "enters", "exits"} {
 		l.exec(t, "ALTER TABLE nodes DROP COLUMN "+column)

@@ -25,7 +25,7 @@ type batch struct {
 	flags, level, event             []int16
 	text, words                     []string
 	attrs                           []*string
-	tally                           tables.Tally
+	tally                           *tables.Tally
 }
 
 const insertRecords = `INSERT INTO records(filed, time, received, seq, source, node, peer, grp, size, flags, level, event, text, attrs, words)
@@ -143,8 +143,9 @@ func (s *Store) add(ctx context.Context, b *batch, r *zrelog.Record) error {
 	}
 	words := strings.TrimPrefix(string(store.AppendRecord(nil, r)), " ")
 	size := rowBytes + len(r.Text) + 3*len(words)
-	if c.Attrs != nil {
-		size += len(*c.Attrs)
+	attrs := tables.Attrs(r)
+	if attrs != nil {
+		size += len(*attrs)
 	}
 	filed := store.Filed(r)
 	b.filed = append(b.filed, filed)
@@ -161,13 +162,13 @@ func (s *Store) add(ctx context.Context, b *batch, r *zrelog.Record) error {
 	b.event = append(b.event, int16(r.Event))
 	b.text = append(b.text, r.Text)
 	b.words = append(b.words, words)
-	b.attrs = append(b.attrs, c.Attrs)
+	b.attrs = append(b.attrs, attrs)
 	b.tally.Add(r, &c, filed/60_000_000_000, int64(size)) // The minute is computed as in removeOld.
 	return nil
 }
 
 // minuteColumns returns the arguments of insertMinutes.
-func minuteColumns(t tables.Tally) []any {
+func minuteColumns(t *tables.Tally) []any {
 	var at, node, level, event, records, lost, size []int64
 	for _, m := range slices.SortedFunc(maps.Keys(t.Minutes), tables.Minute.Compare) {
 		sums := t.Minutes[m]

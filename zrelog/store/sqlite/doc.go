@@ -1,17 +1,19 @@
 // Package sqlite is part of zrelog: it stores a log in one SQLite file, which is the default for
-// collectors. Other programs can read the file with standard SQLite tools; the view named log is
-// the easiest way.
+// collectors. The sqlite3 shell can read it through the view named log. Other clients lack the
+// function sqlar_uncompress, which that view needs.
 //
 // Several programs may also write to one file, for example to prune it. Do not give one file to two
 // collectors of the same mesh: each would store every record.
 //
 // # Tables
 //
-// A record's key is its time in microseconds times 1024, plus a counter for records in the same
-// microsecond. Rows and full-text search results are therefore in chronological order. The
-// full-text index contains a record's words, plus its node, peer, group, level and event as special
-// tokens that cannot occur in text, so most filters need only one index lookup. The only other index
-// of records is for presence events.
+// All records are in the table blocks. Each transaction adds its records as open blocks, and merges
+// those into a compressed block once there are enough. A search reads the blocks of its time range on
+// all cores, except for those whose summaries rule out a match. The table facts repeats the
+// events that Snapshot needs, and the tables minutes and arrivals count records.
+//
+// A log of version 3 has a row for each record instead. A collector moves those into blocks in the
+// background; see Open.
 //
 // # Durability
 //

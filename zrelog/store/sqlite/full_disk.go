@@ -6,12 +6,11 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // Deleting records needs disk space: first to move the write-ahead log into the database, and then for the
-// transactions. A store with hooks.LogFile.Reserve commits only if it can reserve that space.
+// transactions. A store with Options.Lock commits only if it can reserve that space.
 const (
 	// maxPruneSpace is the space for the transactions. A small log reserves half its size.
 	maxPruneSpace = 4 << 20
@@ -19,7 +18,16 @@ const (
 	reserveStep = 256 << 10
 )
 
-type storeHooks = hooks.Slot[hooks.LogFile]
+// adoptReserve uses the lock file for the reserve, and frees what an earlier collector has reserved. A file with content
+// is not ours.
+func (s *Store) adoptReserve() {
+	if s.opt.Lock == nil {
+		return
+	}
+	if info, err := s.opt.Lock.Stat(); err == nil && info.Size() == 0 && s.opt.Lock.Truncate(0) == nil {
+		s.reserveFile = s.opt.Lock
+	}
+}
 
 // transact runs work in a transaction, and again with the reserved space if the disk is full. Only a transaction
 // that does not add records may use up that space. The caller must hold mu.
@@ -27,6 +35,9 @@ func (s *Store) transact(ctx context.Context, work func(context.Context, *writer
 	s.w.addsRecords = false
 	for range 2 {
 		err = s.wrapError(writeTx(ctx, s.w.conn, func() error {
+			if err := s.w.updateLayout(ctx); err != nil {
+				return err
+			}
 			if err := work(ctx, s.w); err != nil {
 				return err
 			}
@@ -36,7 +47,6 @@ func (s *Store) transact(ctx context.Context, work func(context.Context, *writer
 			return nil
 		}
 		s.w.ids.Forget() // newly cached IDs were rolled back
-		clear(s.w.next)
 		if !errors.Is(err, store.ErrFull) {
 			return err
 		}
@@ -70,7 +80,7 @@ func (s *Store) makeRoom(ctx context.Context, isDone bool) {
 
 // reserveForCommit reserves what the log needs after the current transaction. The caller must hold mu.
 func (s *Store) reserveForCommit(ctx context.Context) error {
-	if hooks.Of(s).Reserve == nil {
+	if s.reserveFile == nil {
 		return nil
 	}
 	file, err := os.Stat(s.path)
@@ -98,7 +108,7 @@ func (s *Store) reserveForCommit(ctx context.Context) error {
 
 // reserve grows the reserve to at least that size, and reports whether the disk has room. The caller must hold mu.
 func (s *Store) reserve(bytes int64) bool {
-	file := hooks.Of(s).Reserve
+	file := s.reserveFile
 	if file == nil || bytes <= s.reserved {
 		return true
 	}
@@ -120,12 +130,12 @@ func (s *Store) restoreReserve() {
 
 // freeReserve returns the reserved space to the file system. The caller must hold mu.
 func (s *Store) freeReserve() {
-	if file := hooks.Of(s).Reserve; file != nil && file.Truncate(0) == nil {
+	if file := s.reserveFile; file != nil && file.Truncate(0) == nil {
 		s.reserved = 0
 	}
 }
 
-// writeStep runs a transaction of Prune that handles up to most items, or fewer if the disk has no room for it.
+// writeStep runs a transaction of Prune or of an upgrade that handles up to most items, or fewer if the disk has no room for it.
 func (s *Store) writeStep(ctx context.Context, most int64, work func(ctx context.Context, w *writer, most int64) error) error {
 	for {
 		if s.wasFull.Load() {

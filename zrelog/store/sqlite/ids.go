@@ -4,10 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"strconv"
 
 	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
@@ -44,34 +42,4 @@ func (w *writer) number(ctx context.Context, find, insert string, args ...any) (
 		}
 	}
 	return 0, err
-}
-
-// Tags are index tokens that cannot occur in text: tagSign is neither a letter nor a digit, but the
-// FTS tokenizer treats every non-ASCII character as part of a word.
-const (
-	tagSign  = "¤"
-	tagNode  = tagSign + "n"
-	tagPeer  = tagSign + "p"
-	tagGroup = tagSign + "g"
-	tagEvent = tagSign + "e"
-	tagLevel = tagSign + "l"
-)
-
-func appendTags(dst []byte, r *zrelog.Record, row *tables.Columns) []byte {
-	dst = appendTag(dst, tagNode, row.Node)
-	dst = appendTag(dst, tagEvent, int64(r.Event))
-	if row.Peer != 0 {
-		dst = appendTag(dst, tagPeer, row.Peer)
-	}
-	if row.Group != 0 {
-		dst = appendTag(dst, tagGroup, row.Group)
-	}
-	if r.Level < zrelog.Info { // other levels are so common that a scan is as fast as the index
-		dst = appendTag(dst, tagLevel, int64(r.Level))
-	}
-	return dst
-}
-
-func appendTag(dst []byte, tag string, n int64) []byte {
-	return strconv.AppendInt(append(append(dst, ' '), tag...), n, 10)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,7 +32,7 @@ func victim(args []string) error {
 		var batch []zrelog.Record
 		for range 1 + rand.IntN(300) {
 			seq++
-			batch = append(batch, zrelog.Record{Time: int64(seq) * int64(time.Millisecond), Seq: seq, Level: zrelog.Info, Text: fmt.Sprint("record ", seq)})
+			batch = append(batch, numberedRecord(seq))
 		}
 		if err := s.Append(ctx, batch); err != nil {
 			return err
@@ -44,10 +45,29 @@ func victim(args []string) error {
 // all acknowledged records are stored.
 func TestKillLosesNothing(t *testing.T) {
 	t.Parallel()
-	path := filepath.Join(t.TempDir(), "log.db")
+	killRounds(t, filepath.Join(t.TempDir(), "log.db"))
+}
+
+// TestKillDuringAnUpgradeLosesNothing starts with rows for several steps of an upgrade.
+func TestKillDuringAnUpgradeLosesNothing(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	records := make([]zrelog.Record, 10_000)
+	for i := range records {
+		records[i] = numberedRecord(uint64(i + 1))
+		records[i].Text += strings.Repeat(".", 2000)
+	}
+	killRounds(t, sqlite.CreateVersion3(t, records))
+}
+
+func numberedRecord(seq uint64) zrelog.Record {
+	return zrelog.Record{Time: int64(seq) * int64(time.Millisecond), Seq: seq, Level: zrelog.Info, Text: fmt.Sprint("record ", seq)}
+}
+
+func killRounds(t *testing.T, path string) {
 	for round := range long.Pick(2, 6) {
 		acknowledged := killed(t, path)
-		s, err := sqlite.Open(t.Context(), path, sqlite.Options{})
+		s, err := sqlite.Open(t.Context(), path, sqlite.Options{Existing: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,6 +2,7 @@ package sqlite
 
 import (
 	"context"
+	"log/slog"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -13,8 +14,22 @@ func hasLifetimes(ctx context.Context, q queryer) (has bool, err error) {
 	return has, err
 }
 
-// prepareLifetimes adds the lifetimes of nodes to the file, or brings them up to date. It tries only once
-// for each file. They only make reading faster, so a full disk must not stop the collector.
+// addLifetimes adds the lifetimes of nodes to a log of version 3, or brings them up to date. Version 4 always has them.
+func (w *writer) addLifetimes(ctx context.Context, log *slog.Logger) error {
+	has, err := hasLifetimes(ctx, w.conn)
+	if err == nil && !has {
+		err = w.alter(ctx, lifetimeColumns)
+	}
+	if err != nil {
+		return err
+	}
+	return tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, log)
+}
+
+var lifetimeColumns = tables.AddLifetimes + strings.Join(tables.NameIndexes, ";") + ";"
+
+// prepareLifetimes calls addLifetimes, but only once for each file. They only make reading faster, so a full disk
+// must not stop the collector.
 func (s *Store) prepareLifetimes(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -23,14 +38,10 @@ func (s *Store) prepareLifetimes(ctx context.Context) {
 		return
 	}
 	err := writeTx(context.WithoutCancel(ctx), w.conn, func() error {
-		has, err := hasLifetimes(ctx, w.conn)
-		if err == nil && !has {
-			_, err = w.conn.ExecContext(ctx, tables.AddLifetimes+strings.Join(tables.NameIndexes, ";"))
-		}
-		if err != nil {
+		if err := w.updateLayout(ctx); err != nil || w.layout.hasBlocks {
 			return err
 		}
-		return tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, s.opt.Logger)
+		return w.addLifetimes(ctx, s.opt.Logger)
 	})
 	// That was the last large sort. Later statements must work even if the temporary directory is full or read-only.
 	_, _ = w.conn.ExecContext(context.WithoutCancel(ctx), "PRAGMA temp_store = MEMORY") // Most do not need it.

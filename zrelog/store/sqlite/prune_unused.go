@@ -14,11 +14,11 @@ const unusedStep = 500
 // into steps, because each would read all arrivals.
 const deleteSources = "DELETE FROM sources WHERE id <= (SELECT max(id) FROM sources) - ? AND node NOT IN (SELECT node FROM arrivals)"
 
-// unusedRows lists the other tables whose rows are needed only while records refer to them.
+// unusedRows lists the other tables whose rows are needed only while records refer to them. That is only known for the
+// records in blocks.
 var unusedRows = []struct{ table, unused string }{
-	{"nodes", "NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = nodes.id) AND " +
-		"NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagPeer + "' || nodes.id || '\"')"},
-	{"groups", "NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagGroup + "' || groups.id || '\"')"},
+	{"nodes", "mentions <= 0 AND NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = nodes.id)"},
+	{"groups", "mentions <= 0"},
 }
 
 // pruneUnused deletes unreferenced rows, except the newest of each table, so that a peer cannot
@@ -35,6 +35,9 @@ func (s *Store) pruneUnused(ctx context.Context) error {
 		for more := true; more; {
 			from := last
 			if err := s.write(ctx, func(ctx context.Context, w *writer) error {
+				if more = w.layout.rows == ""; !more {
+					return nil
+				}
 				err := w.conn.QueryRowContext(ctx, fmt.Sprintf("SELECT coalesce(max(id), 0), count(*) = %d FROM (SELECT id FROM %s "+
 					"WHERE id > ? AND id <= (SELECT max(id) FROM %s) - %d ORDER BY id LIMIT %[1]d)", unusedStep, t.table, t.table, store.MaxIdle), from).Scan(&last, &more)
 				if err != nil || last == 0 {

@@ -2,202 +2,110 @@ package sqlite
 
 import (
 	"context"
-	"math"
+	"maps"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/internal/sift"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-const columns = "SELECT r.key, r.time, r.received, r.seq, r.flags, r.level, r.event, r.text, r.attrs, n.uuid, s.name, s.run, p.uuid, g.name "
-
-// joins follows the tables that select the rows. CROSS JOIN keeps that order.
-const joins = " CROSS JOIN sources s ON s.id = r.source CROSS JOIN nodes n ON n.id = r.node " +
-	"LEFT JOIN nodes p ON p.id = r.peer LEFT JOIN groups g ON g.id = r.grp "
-
-// Query implements store.Store.
-func (s *Store) Query(ctx context.Context, f store.Filter) (store.Page, error) {
-	s.reading.RLock()
-	defer s.reading.RUnlock()
+// Query implements store.Store. A text search that many blocks could match reads all of those, on all cores.
+func (s *Store) Query(ctx context.Context, f store.Filter) (page store.Page, err error) {
 	if err := f.Check(); err != nil {
 		return store.Page{}, err
 	}
-	page, err := sift.Query(ctx, f, logsearch.BeyondWords(f.Text), s.query)
-	return page, s.wrapError(err)
-}
-
-func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, err error) {
-	selections, err := tables.Selections(ctx, reader{s.read}, f)
-	if err != nil || slices.ContainsFunc(selections, (*tables.Selection).IsEmpty) {
-		return page, err
-	}
-	match, some, err := s.match(ctx, f, selections)
-	if err != nil || !some {
-		return page, err
-	}
-	scan, _ := scanned(f)
-	text, args := statement(f, selections, match, len(scan) > 0)
-	rows, err := s.read.QueryContext(ctx, text, args...)
+	err = s.view(ctx, func(v view) error {
+		c, err := v.criteriaOf(ctx, &f)
+		if err != nil {
+			return err
+		}
+		result, err := v.find(ctx, c, f.Most(), f.Timeout)
+		if err != nil {
+			return err
+		}
+		page = pageOf(&result)
+		page.Entries, err = v.entries(ctx, result.hits)
+		return err
+	})
 	if err != nil {
-		return page, err
+		return store.Page{}, err
 	}
-	defer func() { _ = rows.Close() }()
-	var e store.Entry
-	var key int64
-	for rows.Next() {
-		if len(page.Entries) == f.Most() {
-			page.More = true
-			break
-		}
-		e = store.Entry{}
-		if err := tables.ScanEntry(reader{s.read}, rows, &e, &key); err != nil {
-			return store.Page{}, err
-		}
-		e.Place = cursorAt(key)
-		if len(scan) == 0 || hasTerms(&e.Record, scan) {
-			page.Entries = append(page.Entries, e)
-		}
-	}
-	return page, rows.Err()
+	return page, nil
 }
 
-// shortPrefix is the minimum prefix length for which the full-text index is used.
-const shortPrefix = 3
-
-// scanned splits the search terms into those matched by scanning records and those looked up in the
-// index. For a short prefix, the index would collect the positions of all matching words on every
-// query, which is slow if most records match.
-func scanned(f *store.Filter) (scan, index []store.Term) {
-	for _, t := range store.Terms(f.Text) {
-		short := slices.ContainsFunc(t.Index()[0], func(w store.Term) bool {
-			mayMatchMany := len(w.Word) < shortPrefix || f.Limit == store.MaxLimit
-			return w.Prefix && mayMatchMany
-		})
-		if short {
-			scan = append(scan, t)
-		} else {
-			index = append(index, t)
-		}
+// pageOf returns the page for a result, without its entries.
+func pageOf(result *found) store.Page {
+	page := store.Page{More: result.more}
+	if !result.stop.IsZero() {
+		page.Stop = &store.Stop{Place: result.stop, Time: timeOf(result.stop.At)}
 	}
-	return scan, index
+	for _, p := range result.damaged {
+		page.Damaged = append(page.Damaged, damageOf(p))
+	}
+	return page
 }
 
-func hasTerms(r *zrelog.Record, terms []store.Term) bool {
-	words := store.AppendRecord(nil, r)
-	return !slices.ContainsFunc(terms, func(t store.Term) bool { return !t.In(words) })
+func timeOf(micros int64) time.Time { return time.UnixMicro(micros).UTC() }
+
+// A run has the fields that the records of a source share.
+type run struct {
+	node  zre.ID
+	name  string
+	start int64
 }
 
-// statement returns the query for f, with one row more than a page unless all is true.
-func statement(f *store.Filter, selections []*tables.Selection, match string, all bool) (string, []any) {
-	from, key := "FROM records r", "r.key"
-	var where []string
-	var args tables.Args
-	if match != "" {
-		from = "FROM words CROSS JOIN records r ON r.key = words.rowid"
-		key = "words.rowid"
-		where = append(where, "words MATCH "+args.Bind(match))
+// entries replaces the row IDs in hits.
+func (v view) entries(ctx context.Context, hits []*hit) ([]store.Entry, error) {
+	if len(hits) == 0 {
+		return nil, nil
 	}
-	first, last := keys(f)
-	where = append(where, key+" BETWEEN "+args.Bind(first)+" AND "+args.Bind(last))
-	for _, nodes := range selections {
-		where = append(where, nodes.Condition(&args))
+	runs, peers, groups := map[int64]*run{}, map[int64]*zre.ID{}, map[int64]*string{}
+	for _, h := range hits {
+		runs[h.Source] = nil
+		peers[h.Peer] = nil
+		groups[h.Group] = nil
 	}
-	if !f.Since.IsZero() {
-		where = append(where, "r.filed >= "+args.Bind(f.Since.UnixNano()))
+	const selectRuns = "SELECT s.id, n.uuid, s.name, s.run FROM json_each(?) j " +
+		"CROSS JOIN sources s ON s.id = j.value CROSS JOIN nodes n ON n.id = s.node"
+	err := fill(ctx, v, runs, selectRuns, func(r *run) []any { return []any{v.ID(&r.node), &r.name, &r.start} })
+	if err == nil {
+		err = fill(ctx, v, peers, "SELECT id, uuid FROM nodes WHERE id IN (SELECT value FROM json_each(?))",
+			func(id *zre.ID) []any { return []any{v.ID(id)} })
 	}
-	if !f.Until.IsZero() {
-		where = append(where, "r.filed < "+args.Bind(f.Until.UnixNano()))
+	if err == nil {
+		err = fill(ctx, v, groups, "SELECT id, name FROM groups WHERE id IN (SELECT value FROM json_each(?))",
+			func(name *string) []any { return []any{name} })
 	}
-	if f.Level >= zrelog.Info { // More severe levels are handled by match.
-		where = append(where, "r.level <= "+args.Bind(f.Level))
+	entries := make([]store.Entry, len(hits))
+	for i := 0; i < len(hits) && err == nil; i++ {
+		h, from := hits[i], runs[hits[i].Source]
+		entries[i] = store.Entry{Place: h.Place, Record: zrelog.Record{
+			Time: h.Time, Received: h.Received, Node: from.node, Name: from.name, Run: from.start, Seq: uint64(h.Seq),
+			Peer: *peers[h.Peer], Level: h.Level, Event: h.Event, Group: *groups[h.Group], Text: h.Text(),
+		}}
+		tables.SetFlags(&entries[i].Record, int64(h.Flags))
+		entries[i].Attrs, err = h.Attrs()
 	}
-	order := " DESC"
-	if f.Oldest {
-		order = ""
-	}
-	limit := f.Most() + 1
-	if all {
-		limit = -1
-	}
-	order += " LIMIT " + args.Bind(limit)
-	return columns + from + joins + "WHERE " + strings.Join(where, " AND ") + " ORDER BY " + key + order, args
+	return entries, err
 }
 
-// keys returns the first and the last possible key.
-func keys(f *store.Filter) (first, last int64) {
-	first = 0
-	last = math.MaxInt64
-	if !f.Since.IsZero() {
-		first = keyOf(f.Since)
+// fill sets the values for the keys of byID, with a query that selects an ID and columns for a list of them. An ID
+// without a row, such as 0, gets the zero value.
+func fill[T any](ctx context.Context, v view, byID map[int64]*T, query string, columns func(*T) []any) error {
+	for id := range byID {
+		byID[id] = new(T)
 	}
-	if !f.Until.IsZero() {
-		last = keyOf(f.Until.Add(maxKeyShift * time.Microsecond))
+	if len(byID) == 1 && byID[0] != nil {
+		return nil
 	}
-	if after := keyAt(f.After); !f.After.IsZero() && f.Oldest {
-		first = max(first, after+1)
-	} else if !f.After.IsZero() {
-		last = min(last, after-1)
-	}
-	return first, last
-}
-
-func keyOf(t time.Time) int64 { return min(max(t.UnixMicro(), 0), maxMicros) * slots }
-
-func keyAt(c store.Cursor) int64 { return min(max(c.At, 0), maxMicros)*slots + c.Seq%slots }
-
-func cursorAt(key int64) store.Cursor { return store.Cursor{At: key / slots, Seq: key % slots} }
-
-// match returns the search in the full-text index, which may be empty. some is false if f
-// only names groups that were never stored.
-func (s *Store) match(ctx context.Context, f *store.Filter, selections []*tables.Selection) (match string, some bool, err error) {
-	var all []string
-	one := func(tag string, numbers []int64) {
-		any := make([]string, len(numbers))
-		for i, n := range numbers {
-			any[i] = `"` + tag + strconv.FormatInt(n, 10) + `"`
-		}
-		all = append(all, "("+strings.Join(any, " OR ")+")")
-	}
-	for _, nodes := range selections {
-		switch {
-		case nodes.IsLarge:
-		case nodes.Role == tables.Peer:
-			one(tagPeer, nodes.Numbers)
-		default:
-			one(tagNode, nodes.Numbers)
-		}
-	}
-	if len(f.Groups) > 0 {
-		n, err := tables.Groups(ctx, reader{s.read}, f.Groups, "SELECT id, name FROM groups WHERE name = ?")
-		if err != nil || len(n) == 0 {
-			return "", false, err
-		}
-		one(tagGroup, n)
-	}
-	if len(f.Events) > 0 {
-		var n []int64
-		for _, e := range f.Events {
-			n = append(n, int64(e))
-		}
-		one(tagEvent, n)
-	}
-	if f.Level > 0 && f.Level < zrelog.Info {
-		var n []int64
-		for l := range f.Level + 1 {
-			n = append(n, int64(l))
-		}
-		one(tagLevel, n)
-	}
-	if _, terms := scanned(f); len(terms) > 0 {
-		all = append(all, store.Expression(terms, " AND ", " OR ", func(t store.Term) string {
-			return `"` + t.Word + `"` + map[bool]string{true: "*"}[t.Prefix]
-		}))
-	}
-	return strings.Join(all, " AND "), true, nil
+	return v.Each(ctx, query, []any{jsonList(slices.Collect(maps.Keys(byID)))}, func(row tables.Row) error {
+		var id int64
+		value := new(T)
+		err := row.Scan(append([]any{&id}, columns(value)...)...)
+		byID[id] = value
+		return err
+	})
 }

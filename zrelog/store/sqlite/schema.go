@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -11,9 +12,15 @@ import (
 // applicationID identifies a log in the header of the file: "ZLOG".
 const applicationID = 0x5a4c4f47
 
-// steps contains the migrations to each schema version, starting from an empty file. PRAGMA
-// user_version records how many have been applied. A released step must never change.
-var steps = []string{step1, step2, step3}
+// The schema versions that this package writes, which are stored in PRAGMA user_version.
+const (
+	rowsVersion   = 3
+	blocksVersion = 4
+)
+
+// steps contains the migrations from an empty file to each version that any writer may apply. A released step must
+// never change.
+var steps = [rowsVersion]string{step1, step2, step3}
 
 const step1 = `
 CREATE TABLE nodes(
@@ -120,35 +127,41 @@ func versionOf(ctx context.Context, conn *sql.Conn) (v state, err error) {
 	isInUse := v.tables > 0 || v.version > 0 || v.id != 0
 	switch {
 	case err != nil:
-	case v.id == applicationID && v.version > len(steps):
-		err = fmt.Errorf("%w: its schema version is %d, but this program supports up to %d", store.ErrNewer, v.version, len(steps))
+	case v.id == applicationID && v.version > blocksVersion:
+		err = newerError(v.version)
 	case v.id != applicationID && isInUse:
 		err = fmt.Errorf("%w: it contains another program's tables", store.ErrForeign)
 	}
 	return v, err
 }
 
+func newerError(version int) error {
+	return fmt.Errorf("%w: its schema version is %d, but this program supports up to %d", store.ErrNewer, version, blocksVersion)
+}
+
 // errEmpty means that a file that should contain a log is empty.
 var errEmpty = fmt.Errorf("%w: it is empty", store.ErrForeign)
 
-// migrate upgrades the schema to the current version.
-func migrate(ctx context.Context, conn *sql.Conn) error {
+// migrate upgrades a log to at least rowsVersion. An empty file gets newVersion.
+func migrate(ctx context.Context, conn *sql.Conn, newVersion int) error {
 	v, err := versionOf(ctx, conn)
-	if err != nil || v.version == len(steps) {
+	if err != nil || v.version >= rowsVersion {
 		return err
 	}
 	return writeTx(ctx, conn, func() error {
 		// Another process may have upgraded it meanwhile.
-		if err := conn.QueryRowContext(ctx, "PRAGMA user_version").Scan(&v.version); err != nil {
+		if err := conn.QueryRowContext(ctx, "PRAGMA user_version").Scan(&v.version); err != nil || v.version >= rowsVersion {
 			return err
 		}
-		for ; v.version < len(steps); v.version++ {
-			if _, err := conn.ExecContext(ctx, steps[v.version]); err != nil {
-				return fmt.Errorf("schema version %d: %w", v.version+1, err)
-			}
+		script := strings.Join(steps[v.version:], "") +
+			fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d;", applicationID, rowsVersion)
+		if v.version == 0 && newVersion == blocksVersion {
+			script += lifetimeColumns + beginBlocks + dropRows + dropWords
 		}
-		_, err := conn.ExecContext(ctx, fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, len(steps)))
-		return err
+		if _, err := conn.ExecContext(ctx, script); err != nil {
+			return fmt.Errorf("upgrading schema version %d: %w", v.version, err)
+		}
+		return nil
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -75,6 +76,24 @@ func upToDate(t *testing.T, path string) {
 	s = openFile(t, path, sqlite.Options{ReadOnly: true})
 	if st, err := s.Stats(t.Context()); err != nil || st.Records != 41 || !st.Newest.Equal(year.Add(time.Hour)) {
 		t.Errorf("opened again: %+v, %v", st, err)
+	}
+}
+
+func TestOldFilesHaveTheSameRecordsAfterTheirUpgrade(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"v1.db", "v2.db", "v3.db"} {
+		path := old(t, name)
+		reader := openFile(t, path, sqlite.Options{Existing: true})
+		want := sqlite.Entries(t, reader)
+		stats := check.Must(reader.Stats(t.Context()))
+		s := openFile(t, path, sqlite.Options{})
+		check.Equal(t, name+" during the upgrade", sqlite.Entries(t, reader), want)
+		s.AwaitUpgrade()
+		check.Equal(t, name+" afterwards", sqlite.Entries(t, reader), want)
+		check.Equal(t, "its records", check.Must(s.Stats(t.Context())).Nodes, stats.Nodes)
+		if name == "v3.db" {
+			check.Equal(t, "matches without the accent", len(check.Must(s.Query(t.Context(), store.Filter{Text: "cafe"})).Entries), 2)
+		}
 	}
 }
 

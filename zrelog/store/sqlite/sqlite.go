@@ -24,8 +24,8 @@ const (
 	// lockTimeout is how long a statement waits for other programs.
 	lockTimeout = 5 * time.Second
 	// writerCache and readerCache are the cache sizes of a connection, in KiB.
-	writerCache = 64 << 10
-	readerCache = 16 << 10
+	writerCache = 16 << 10
+	readerCache = 4 << 10
 	// walPages is the size of the write-ahead log, in 4 KiB pages, that triggers a checkpoint.
 	walPages = 4000
 )
@@ -40,18 +40,25 @@ type Options struct {
 	// Sync makes Append wait until the data is on disk, so that it also survives a power failure.
 	// This costs a few milliseconds per batch.
 	Sync bool
+	// Lock is the file named like the log plus ".lock", if the caller holds the lock on it that keeps other collectors
+	// out. If it is empty, the store allocates disk space to it, with which it can delete records on a full disk.
+	Lock *os.File
 	// Logger receives warnings. If it is nil, they go to slog.Default.
 	Logger *slog.Logger
 }
 
 // Store is a log in one file. It implements store.Store.
 type Store struct {
-	storeHooks
-
 	path    string
 	opt     Options
 	closed  atomic.Bool
 	wasFull atomic.Bool // the disk was full since Prune last removed records
+
+	upgrading   sync.WaitGroup
+	stopUpgrade context.CancelFunc // nil if none was started
+	isShrinking atomic.Bool        // an upgrade is making progress
+
+	reserveFile *os.File // has the reserve; may be nil
 
 	mu         sync.Mutex
 	w          *writer    // guarded by mu; nil if the file may only be read
@@ -67,9 +74,16 @@ type Store struct {
 
 var _ store.Store = (*Store)(nil)
 
-// Open opens the log in the file at path. Unless o.ReadOnly is set, it upgrades a file from an
-// earlier version.
-func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
+// Open opens the log in the file at path. Unless o.ReadOnly is set, it upgrades a file to version 3.
+//
+// Unless o.Existing is set too, or another program holds the lock of Options.Lock, it then upgrades the file to version
+// 4, which release 0.9.0 cannot open. The records are converted in the background, while the log is used.
+func Open(ctx context.Context, path string, o Options) (*Store, error) {
+	return open(ctx, path, o, blocksVersion)
+}
+
+// open is like Open, but creates and upgrades the log only up to that version.
+func open(ctx context.Context, path string, o Options, version int) (_ *Store, err error) {
 	if !sqlitefile.Available {
 		return nil, sqlitefile.ErrUnavailable
 	}
@@ -92,7 +106,8 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		if err := setAside(path, o.Logger); err != nil {
 			return nil, err
 		}
-		s.w, err = newWriterAfterCrash(ctx, path, o)
+		s.adoptReserve()
+		s.w, err = newWriterAfterCrash(ctx, path, o, version)
 		if err != nil {
 			return nil, s.wrapError(err)
 		}
@@ -104,6 +119,9 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	if !o.ReadOnly {
 		if !o.Existing { // A program that only moves or prunes a log should not wait for them.
 			s.prepareLifetimes(ctx)
+		}
+		if !o.Existing && version == blocksVersion && ctx.Err() == nil {
+			s.startUpgrade(ctx)
 		}
 		return s, ctx.Err()
 	}
@@ -163,7 +181,7 @@ func (s *Store) checkVersion(ctx context.Context) error {
 		return err
 	case v.version == 0:
 		return errEmpty
-	case v.version < len(steps):
+	case v.version < rowsVersion:
 		return fmt.Errorf("%w: its schema is from an earlier version; open it for writing once to upgrade it", store.ErrReadOnly)
 	}
 	return nil
@@ -171,6 +189,10 @@ func (s *Store) checkVersion(ctx context.Context) error {
 
 // Close implements store.Store. It is safe to call more than once.
 func (s *Store) Close() error {
+	if s.stopUpgrade != nil {
+		s.stopUpgrade()
+	}
+	s.upgrading.Wait()
 	s.closed.Store(true)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -2,7 +2,6 @@ package sqlite_test
 
 import (
 	"bytes"
-	"context"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -238,22 +237,5 @@ func TestFilesAreTidiedUp(t *testing.T) {
 	}
 	if runtime.GOOS != "windows" && fi.Mode().Perm()&0o077 != 0 {
 		t.Errorf("mode %v: others can read it", fi.Mode())
-	}
-}
-
-func TestLogView(t *testing.T) {
-	path := stored(t, 3)
-	db, err := sql.Open("sqlite", path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	var filed, node, level, event, text string
-	if err := db.QueryRowContext(context.Background(), "SELECT filed, node, level, event, text FROM log ORDER BY filed LIMIT 1").
-		Scan(&filed, &node, &level, &event, &text); err != nil {
-		t.Fatal(err)
-	}
-	if filed != "1970-01-01T00:00:01.000Z" || node != (zre.ID{1}).String() || level != "INFO" || event != "TEXT" || text != lines(1)[0].Text {
-		t.Errorf("%s %s %s %s %s", filed, node, level, event, text)
 	}
 }

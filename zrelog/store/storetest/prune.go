@@ -48,6 +48,33 @@ func pruneShare(t *testing.T, s store.Store) {
 	}
 }
 
+// pruneLate tests that the lines of a weekend, which have just arrived, outlast newer lines that came earlier.
+func pruneLate(t *testing.T, s store.Store) {
+	const steady, forwarder, many = 1, 2, 4000
+	var batch []zrelog.Record
+	for i := range many {
+		batch = append(batch, at(time.Duration(i)*time.Second, steady, zrelog.Record{Text: fmt.Sprint("steady ", i, " ", i*i)}))
+	}
+	for i := range many / 4 {
+		r := at(time.Duration(i)*time.Second-50*time.Hour, forwarder, zrelog.Record{Text: fmt.Sprint("late ", i), Filing: zrelog.FileByTime})
+		r.Received = start.Add(3 * time.Hour).UnixNano()
+		batch = append(batch, r)
+	}
+	appendAll(t, s, batch...)
+	for range 2 { // The first time, a store may only compress its records.
+		full, err := s.Stats(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.Prune(t.Context(), store.Retention{Bytes: full.Bytes * 9 / 10}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if st, err := s.Stats(t.Context()); err != nil || st.Nodes[id(steady)] == many || st.Nodes[id(forwarder)] != many/4 {
+		t.Errorf("left: %v, %v", st.Nodes, err)
+	}
+}
+
 func pruneClock(t *testing.T, s store.Store) {
 	var batch []zrelog.Record
 	for day := range 40 {

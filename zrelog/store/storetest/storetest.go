@@ -33,6 +33,8 @@ func Run(t *testing.T, open func(t *testing.T) store.Store) {
 		{"text is never run as a query", hostile},
 		{"bad filters are rejected", badFilters},
 		{"records are sorted correctly when a clock is wrong", clocks},
+		{"records are found, counted and pruned as their Filing says", filings},
+		{"Prune by size counts a late line from its arrival", pruneLate},
 		{"thousands of records have the same millisecond", crowd},
 		{"a node may change its name and start again", renamed},
 		{"Last returns the last record of each run", last},

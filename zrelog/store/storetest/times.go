@@ -3,6 +3,7 @@ package storetest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +32,47 @@ func clocks(t *testing.T, s store.Store) {
 	}
 	if got := query(t, s, store.Filter{Text: "1970"}); len(got) != 1 || got[0].Time != 5 {
 		t.Errorf("the time of the record's own clock has changed: %+v", got)
+	}
+}
+
+func filings(t *testing.T, s store.Store) {
+	const hour, weekend = time.Hour, 50 * time.Hour
+	late := func(text string, age time.Duration, filing zrelog.Filing) zrelog.Record {
+		r := at(-age, 1, zrelog.Record{Text: text, Filing: filing})
+		r.Received = start.UnixNano()
+		return r
+	}
+	appendAll(t, s,
+		late("by clock", weekend, zrelog.FileByClock), late("by time", weekend, zrelog.FileByTime),
+		late("by arrival", 13*hour, zrelog.FileByArrival), late("in time", 13*hour, zrelog.FileByClock))
+	var got []zrelog.Filing
+	for _, e := range query(t, s, store.Filter{Oldest: true}) {
+		got = append(got, e.Filing)
+	}
+	if want := []zrelog.Filing{zrelog.FileByTime, zrelog.FileByClock, zrelog.FileByClock, zrelog.FileByArrival}; !slices.Equal(got, want) {
+		t.Errorf("filings %v, want %v", got, want)
+	}
+	for age, want := range map[time.Duration][]string{weekend: {"by time"}, 13 * hour: {"in time"}, 0: {"by clock", "by arrival"}} {
+		f := store.Filter{Oldest: true, Since: start.Add(-age), Until: start.Add(time.Second - age)}
+		if got := texts(t, s, f); got != strings.Join(want, ",") {
+			t.Errorf("%v ago: found %q, want %q", age, got, want)
+		}
+		bins, err := s.Counts(t.Context(), f.Since, f.Until, 1)
+		if err != nil || bins[0].Events[zrelog.Text] != int64(len(want)) {
+			t.Errorf("%v ago: counted %+v, want %d: %v", age, bins, len(want), err)
+		}
+	}
+	if st, err := s.Stats(t.Context()); err != nil || !st.Oldest.Equal(start.Add(-weekend)) {
+		t.Errorf("stats %+v, %v", st, err)
+	}
+	if n, err := s.Prune(t.Context(), store.Retention{Keep: 12 * hour, Now: start}); n != 2 || err != nil {
+		t.Errorf("pruned %d, %v", n, err)
+	}
+	if got := texts(t, s, store.Filter{Oldest: true}); got != "by clock,by arrival" {
+		t.Errorf("after pruning: %s", got)
+	}
+	if st, err := s.Stats(t.Context()); err != nil || st.Records != 2 {
+		t.Errorf("stats after pruning %+v, %v", st, err)
 	}
 }
 

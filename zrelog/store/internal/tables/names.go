@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -186,6 +187,38 @@ func (s *Selection) list(ctx context.Context, limit int) ([]int64, error) {
 		text += " UNION ALL SELECT m.node FROM sources m WHERE " + s.matchName(&args, "m.node")
 	}
 	return List(ctx, s.db, fmt.Sprint(text, " LIMIT ", limit), args...)
+}
+
+// Members lists the nodes of a Selection by their row IDs.
+type Members struct {
+	// Whole contains the nodes whose records are all selected, and Sources the further runs with a selected name.
+	Whole, Sources map[int64]bool
+	// Any contains the nodes of both.
+	Any map[int64]bool
+}
+
+// Members returns all nodes, for a store that cannot test its records with Condition.
+func (s *Selection) Members(ctx context.Context) (Members, error) {
+	m := Members{Whole: map[int64]bool{}, Sources: map[int64]bool{}}
+	var args Args
+	whole, err := List(ctx, s.db, "SELECT m.id FROM nodes m WHERE "+s.matchNode(&args), args...)
+	for _, node := range whole {
+		m.Whole[node] = true
+	}
+	m.Any = maps.Clone(m.Whole)
+	if err != nil || len(s.names) == 0 {
+		return m, err
+	}
+	args = nil
+	text := "SELECT m.id, m.node FROM sources m WHERE " + s.matchName(&args, "m.node") +
+		" AND NOT EXISTS (SELECT 1 FROM nodes n WHERE n.id = m.node AND n.name = m.name)"
+	return m, s.db.Each(ctx, text, args, func(row Row) error {
+		var source, node int64
+		err := row.Scan(&source, &node)
+		m.Sources[source] = true
+		m.Any[node] = true
+		return err
+	})
 }
 
 // Condition returns the SQL that tests the record r. It is needed even with Numbers, because a node's

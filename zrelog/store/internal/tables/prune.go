@@ -46,10 +46,17 @@ func Remove(step Step, most int64) (removed int64, err error) {
 	return removed, nil
 }
 
-// RemoveExcess removes the fraction of records by which size exceeds most, shared fairly among the
-// nodes in held. stepOf returns the Step for a node's records.
+// Excess returns how many records each node in held must lose, for a fair share of the fraction by which size exceeds
+// most.
+func Excess(held []store.Arrivals, records, size, most int64) map[int64]int64 {
+	lost := map[int64]int64{}
+	maps.Copy(lost, store.Removal(int64(float64(records)*float64(size-most)/float64(size))+1, held))
+	return lost
+}
+
+// RemoveExcess removes the records that Excess chooses. stepOf returns the Step for a node's records.
 func RemoveExcess(held []store.Arrivals, records, size, most int64, stepOf func(node int64) Step) (removed int64, err error) {
-	lost := store.Removal(int64(float64(records)*float64(size-most)/float64(size))+1, held)
+	lost := Excess(held, records, size, most)
 	for _, node := range slices.Sorted(maps.Keys(lost)) {
 		n, err := Remove(stepOf(node), lost[node])
 		removed += n

@@ -93,43 +93,19 @@ func AddStats(ctx context.Context, db Reader, st *store.Stats, text string) erro
 	})
 }
 
-// Counting holds the SQL statements for Counts. Each selects a time, an event, a record count and a
-// count of lost records.
-type Counting struct {
-	// Minutes reads the table minutes, from its first argument to its second.
-	Minutes string
-	// Records reads the records, and selects the step as their time. Its arguments are the start
-	// and the length of a step in nanoseconds, the last step, the end, and those in More.
-	Records string
-	More    []any
-}
-
-// Counts implements store.Store.Counts. The arguments must already be validated.
-func Counts(ctx context.Context, db Reader, c Counting, since, until time.Time, steps int) ([]store.Bin, error) {
+// Estimate returns the result of store.Store.Counts from the table minutes, and whether that is enough. Otherwise, the
+// caller should count the records. text selects a minute, an event, a record count and a count of lost records, from its
+// first argument to its second. The other arguments must already be validated.
+func Estimate(ctx context.Context, db Reader, text string, since, until time.Time, steps int) (_ []store.Bin, isEnough bool, _ error) {
 	columns := func(m *store.Minute) []any { return []any{&m.Minute, &m.Event, &m.Records, &m.Lost} }
-	minutes, err := Collect(ctx, db, columns, c.Minutes, since.Unix()/60-1, until.Unix()/60+1)
+	minutes, err := Collect(ctx, db, columns, text, since.Unix()/60-1, until.Unix()/60+1)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	var all int64
 	for _, m := range minutes {
 		all += m.Records
 	}
-	step := int64(until.Sub(since)) / int64(steps)
-	if all > store.Exactly || step >= int64(store.Coarse) {
-		return store.Spread(since, until, steps, minutes), nil
-	}
-	bins := make([]store.Bin, steps)
-	args := append([]any{since.UnixNano(), step, int64(steps - 1), until.UnixNano()}, c.More...)
-	err = db.Each(ctx, c.Records, args, func(row Row) error {
-		var i, records, lost int64
-		var event zrelog.Event
-		err := row.Scan(&i, &event, &records, &lost)
-		if err == nil {
-			bins[i].Add(event, records)
-			bins[i].Lost += lost
-		}
-		return err
-	})
-	return bins, err
+	isCoarse := until.Sub(since)/time.Duration(steps) >= store.Coarse
+	return store.Spread(since, until, steps, minutes), all > store.Exactly || isCoarse, nil
 }

@@ -99,32 +99,23 @@ func TestAddStatsSkipsEmptyMinutes(t *testing.T) {
 	check.Equal(t, "the error of a failed query", AddStats(t.Context(), reader("", nil), &st, ""), errDatabase)
 }
 
-func TestCountsReadsRecordsOnlyForFewRecordsAndShortSteps(t *testing.T) {
+func TestAnEstimateIsEnoughForManyRecordsOrLongSteps(t *testing.T) {
 	since := time.Unix(600, 0)
-	counting := Counting{Minutes: "minutes", Records: "records", More: []any{"more"}}
 	for _, c := range []struct {
-		records int64
-		step    time.Duration
-		exact   bool
+		records  int64
+		step     time.Duration
+		isEnough bool
 	}{
-		{store.Exactly, store.Coarse - 1, true}, {store.Exactly + 1, store.Coarse - 1, false}, {2, store.Coarse, false},
+		{store.Exactly, store.Coarse - 1, false}, {store.Exactly + 1, store.Coarse - 1, true}, {2, store.Coarse, true},
 	} {
 		until := since.Add(2 * c.step)
 		db := reader("minutes", fakeRow{10, 1, c.records - 1, 0}, fakeRow{11, 1, 1, 0})
-		db.rows["records"] = []fakeRow{{1, 1, 7, 2}, {1, 2, 1, 3}}
-		want := []store.Bin{{Events: map[zrelog.Event]int64{1: c.records}}, {}}
-		args := [][]any{{int64(9), until.Unix()/60 + 1}}
-		if c.exact {
-			want = []store.Bin{{}, {Events: map[zrelog.Event]int64{1: 7, 2: 1}, Lost: 5}}
-			args = append(args, []any{since.UnixNano(), int64(c.step), int64(1), until.UnixNano(), "more"})
-		}
-		bins, err := Counts(t.Context(), db, counting, since, until, 2)
+		bins, isEnough, err := Estimate(t.Context(), db, "minutes", since, until, 2)
 		check.Equal(t, "the error", err, nil)
-		check.Equal(t, "the bins", bins, want)
-		check.Equal(t, "the arguments", db.args, args)
+		check.Equal(t, "whether it is enough", isEnough, c.isEnough)
+		check.Equal(t, "the bins", bins, []store.Bin{{Events: map[zrelog.Event]int64{1: c.records}}, {}})
+		check.Equal(t, "the arguments", db.args, [][]any{{int64(9), until.Unix()/60 + 1}})
 	}
-	for _, failing := range []string{"minutes", "records"} {
-		_, err := Counts(t.Context(), reader(failing, nil), counting, since, since.Add(time.Second), 1)
-		check.Equal(t, "the error of a failed query", err, errDatabase)
-	}
+	_, _, err := Estimate(t.Context(), reader("minutes", nil), "minutes", since, since.Add(time.Second), 1)
+	check.Equal(t, "the error of a failed query", err, errDatabase)
 }

@@ -1,7 +1,6 @@
 package tables
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"time"
@@ -129,7 +128,7 @@ func (ev *evidence) addLast(e *store.Entry) {
 func (ev *evidence) addReport(e *store.Entry) {
 	key := subject{e.Node, e.Peer, e.Group, e.Event == zrelog.Evasive || e.Event == zrelog.Silent}
 	old := ev.reports[key].Place
-	if cmp.Or(cmp.Compare(e.Place.At, old.At), cmp.Compare(e.Place.Seq, old.Seq)) < 0 {
+	if e.Place.Compare(old) < 0 {
 		return
 	}
 	ev.reports[key] = report{

@@ -65,7 +65,6 @@ func (n *Numbers) Forget() {
 type Columns struct {
 	Source, Node, Peer, Group int64 // zero for no peer or no group
 	Flags                     int16
-	Attrs                     *string // JSON, or nil
 }
 
 // Columns returns the columns for r, and adds the rows that they refer to.
@@ -101,10 +100,15 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 		c.Flags |= FlagReplayed
 	}
 	c.Flags |= int16(r.Filing) * FlagByTime
-	if len(r.Attrs) > 0 {
-		c.Attrs = new(string(store.AppendAttrs(nil, r.Attrs)))
-	}
 	return c, nil
+}
+
+// Attrs returns the attributes of r as JSON, or nil if it has none.
+func Attrs(r *zrelog.Record) *string {
+	if len(r.Attrs) == 0 {
+		return nil
+	}
+	return new(string(store.AppendAttrs(nil, r.Attrs)))
 }
 
 // node returns the row ID of a node, and stores its name unless that is empty.
@@ -173,21 +177,21 @@ type Tally struct {
 }
 
 // NewTally returns an empty tally.
-func NewTally() Tally {
-	return Tally{Minutes: map[Minute]Sums{}, Arrivals: map[Hour]int64{}, Last: map[int64]int64{}, Lifetimes: Lifetimes{}}
+func NewTally() *Tally {
+	return &Tally{Minutes: map[Minute]Sums{}, Arrivals: map[Hour]int64{}, Last: map[int64]int64{}, Lifetimes: Lifetimes{}}
 }
 
 // Add counts a record of size bytes whose filing time is in the given minute.
-func (t Tally) Add(r *zrelog.Record, c *Columns, minute, size int64) {
+func (t *Tally) Add(r *zrelog.Record, c *Columns, minute, size int64) {
 	t.Last[c.Source] = max(t.Last[c.Source], int64(min(r.Seq, math.MaxInt64)))
 	t.count(r, c.Node, minute, size, 1)
 	t.Lifetimes.add(r, c.Node, c.Peer)
 }
 
 // Remove subtracts a node's record whose filing time is in the given minute.
-func (t Tally) Remove(r *zrelog.Record, node, minute int64) { t.count(r, node, minute, 0, -1) }
+func (t *Tally) Remove(r *zrelog.Record, node, minute int64) { t.count(r, node, minute, 0, -1) }
 
-func (t Tally) count(r *zrelog.Record, node, minute, size, sign int64) {
+func (t *Tally) count(r *zrelog.Record, node, minute, size, sign int64) {
 	m := Minute{minute, node, r.Level, r.Event}
 	sums := t.Minutes[m]
 	sums.Records += sign

@@ -61,7 +61,8 @@ func TestColumnsUseTheCache(t *testing.T) {
 	verify(full, fullColumns, "")
 	verify(zrelog.Record{Replayed: true}, Columns{Source: 10, Node: 1, Flags: 2}, "source {1 0 }")
 	verify(zrelog.Record{Peer: zre.ID{2}, Event: zrelog.Enter, Text: "bob"}, Columns{Source: 10, Node: 1, Peer: 2}, "node 2=bob")
-	verify(zrelog.Record{Attrs: map[string]any{"a": true}}, Columns{Source: 10, Node: 1, Attrs: new(`{"a":true}`)}, "")
+	check.Equal(t, "attributes", Attrs(&zrelog.Record{Attrs: map[string]any{"a": true}}), new(`{"a":true}`))
+	check.Equal(t, "no attributes", Attrs(&zrelog.Record{Attrs: map[string]any{}}), nil)
 	verify(zrelog.Record{Name: "eve", Cut: true, Replayed: true}, Columns{Source: 10, Node: 1, Flags: 3}, "node 1=eve, source {1 0 eve}")
 	n.Forget()
 	verify(full, fullColumns, "node 1=ann, source {1 5 ann}, node 2=, group g")
@@ -109,7 +110,7 @@ func TestTally(t *testing.T) {
 	gap.Seq = math.MaxUint64
 	tally.Add(&gap, &Columns{Source: 6, Node: 2}, 61, 10)
 	alive := &lifetime{firstFiled: gap.Received, aliveFiled: gap.Received, aliveReceived: gap.Received}
-	check.Equal(t, "the tally", tally, Tally{
+	check.Equal(t, "the tally", tally, &Tally{
 		Minutes:   map[Minute]Sums{{60, 1, 2, zrelog.Gap}: {2, 10, 300}, {61, 2, 2, zrelog.Gap}: {1, 5, 10}},
 		Arrivals:  map[Hour]int64{{3, 1}: 2, {3, 2}: 1},
 		Last:      map[int64]int64{4: 9, 6: math.MaxInt64},

@@ -1,0 +1,109 @@
+package block
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"io"
+	"math"
+
+	"github.com/klauspost/compress/flate"
+)
+
+// Size is the number of bytes of JSON from which open blocks should be sealed. A search reads at least one block for
+// each match, whereas the words that all blocks share make the filters of small ones expensive.
+const Size = 512 << 10
+
+// maxSize limits what a Decoder expands. Seal stays far below it.
+const maxSize = 32 * Size
+
+// A Block contains records of one kind.
+type Block struct {
+	Kind           Kind
+	Oldest, Newest int64 // in µs; they include the filing times and the places of all records
+	Records        int64
+	Size           int64  // the size of the JSON; Data is compressed unless it has this size
+	Checksum       uint32 // the CRC-32C of Data
+	Shapes, Words  []byte // nil in an open block
+	Data           []byte
+}
+
+// Open returns an open block with at least one record.
+func Open(records []*Record) Block {
+	size := 0
+	for _, r := range records {
+		size += r.Size()
+	}
+	data := appendJSON(make([]byte, 0, size), records)
+	return withData(records, len(data), data)
+}
+
+func withData(records []*Record, size int, data []byte) Block {
+	b := Block{
+		Kind: KindOf(records[0].Event), Oldest: math.MaxInt64, Records: int64(len(records)),
+		Size: int64(size), Checksum: checksum(data), Data: data,
+	}
+	for _, r := range records {
+		b.Oldest = min(b.Oldest, Micros(r.Filed()), r.Place.At)
+		b.Newest = max(b.Newest, Micros(r.Filed()), r.Place.At)
+	}
+	return b
+}
+
+func checksum(data []byte) uint32 { return crc32.Checksum(data, crc32.MakeTable(crc32.Castagnoli)) }
+
+func withChecksum(summary []byte) []byte {
+	return binary.BigEndian.AppendUint32(summary, checksum(summary))
+}
+
+// withoutChecksum reverses withChecksum.
+func withoutChecksum(stored []byte) (summary []byte, isIntact bool) {
+	end := len(stored) - crc32.Size
+	if end < 0 {
+		return nil, false
+	}
+	return stored[:end], binary.BigEndian.Uint32(stored[end:]) == checksum(stored[:end])
+}
+
+// A Decoder reads blocks. The zero value is ready to use. It is not safe for concurrent use.
+type Decoder struct {
+	inflater io.ReadCloser
+	json     []byte
+	records  []Record
+}
+
+// Decode returns the records of b, which are valid until the next call. It needs only Size, Checksum and Data.
+func (d *Decoder) Decode(b *Block) (records []Record, isIntact bool) {
+	if len(b.Data) == 0 || checksum(b.Data) != b.Checksum {
+		return nil, false
+	}
+	json := b.Data
+	if int64(len(json)) != b.Size {
+		if !d.expand(b) {
+			return nil, false
+		}
+		json = d.json
+	}
+	d.records, isIntact = parseJSON(d.records[:0], json)
+	return d.records, isIntact
+}
+
+// expand skips the header and the checksum of zlib, because that would add a third to its time.
+func (d *Decoder) expand(b *Block) bool {
+	const zlibHeader = 2
+	if len(b.Data) < zlibHeader || b.Size < 0 || b.Size > maxSize {
+		return false
+	}
+	deflated := bytes.NewReader(b.Data[zlibHeader:])
+	if d.inflater == nil {
+		d.inflater = flate.NewReader(deflated)
+	} else {
+		_ = d.inflater.(flate.Resetter).Reset(deflated, nil) // It cannot fail.
+	}
+	if cap(d.json) < int(b.Size) {
+		d.json = make([]byte, b.Size, b.Size+Size/2)
+	}
+	d.json = d.json[:b.Size]
+	_, err := io.ReadFull(d.inflater, d.json)
+	return err == nil
+}

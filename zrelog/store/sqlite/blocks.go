@@ -1,0 +1,146 @@
+package sqlite
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
+)
+
+// maxOpen limits the open blocks of one kind, because a search reads each of them.
+const maxOpen = 1024
+
+// A batch has the records that a transaction writes.
+type batch struct {
+	records  []block.Record
+	contents []byte
+	byKind   [block.Kinds][]*block.Record
+}
+
+var batches = sync.Pool{New: func() any { return new(batch) }}
+
+// reset empties b, and makes room for that many records.
+func (b *batch) reset(records int) {
+	b.records = slices.Grow(b.records[:0], records)
+	b.contents = b.contents[:0]
+	for kind := range b.byKind {
+		b.byKind[kind] = b.byKind[kind][:0]
+	}
+}
+
+func (b *batch) add(r block.Record) {
+	b.records = append(b.records, r)
+	kind := block.KindOf(r.Event)
+	b.byKind[kind] = append(b.byKind[kind], &b.records[len(b.records)-1])
+}
+
+// A counter provides the numbers of new records, and the IDs of their blocks. A block's ID is above the numbers of its
+// records, so the highest ID is all that must be stored.
+type counter struct{ last int64 }
+
+func (c *counter) take() int64 {
+	c.last++
+	return c.last
+}
+
+// nextIDs must be called before the transaction deletes a block. The numbers start above those of version 3.
+func (w *writer) nextIDs(ctx context.Context) (*counter, error) {
+	var c counter
+	s, err := w.prepared(ctx, "SELECT coalesce(max(id), ?) FROM blocks")
+	if err == nil {
+		err = s.QueryRowContext(ctx, slots).Scan(&c.last)
+	}
+	return &c, err
+}
+
+// addRecords stores records of one kind: as an open block, or sealed together with the open ones if they are enough.
+func (w *writer) addRecords(ctx context.Context, ids *counter, records []*block.Record) error {
+	if len(records) == 0 {
+		return nil
+	}
+	kind := block.KindOf(records[0].Event)
+	var count, size int
+	s, err := w.prepared(ctx, "SELECT count(*), coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE shapes IS NULL AND kind = ?")
+	if err == nil {
+		err = s.QueryRowContext(ctx, kind).Scan(&count, &size)
+	}
+	if err != nil {
+		return err
+	}
+	for _, r := range records {
+		size += r.Size()
+	}
+	if size < block.Size && count < maxOpen {
+		return w.insertBlocks(ctx, ids, block.Open(records))
+	}
+	return w.sealOpen(ctx, ids, kind, records)
+}
+
+// sealOpen replaces the open blocks of a kind with sealed ones, which also get more.
+func (w *writer) sealOpen(ctx context.Context, ids *counter, kind block.Kind, more []*block.Record) error {
+	open, err := tables.List(ctx, reader{w.conn}, "SELECT id FROM blocks INDEXED BY blocks_open WHERE shapes IS NULL AND kind = ? ORDER BY id", kind)
+	if err != nil {
+		return err
+	}
+	var records []*block.Record
+	for _, id := range open {
+		taken, isIntact, err := w.takeBlock(ctx, id)
+		if err == nil && !isIntact {
+			// With invalid summaries, it is reported and pruned like any damaged block.
+			err = w.exec(ctx, "UPDATE blocks SET shapes = x'00' WHERE id = ?", id)
+		}
+		if err != nil {
+			return err
+		}
+		records = append(records, taken...)
+	}
+	return w.insertBlocks(ctx, ids, block.Seal(append(records, more...))...)
+}
+
+// takeBlock deletes a block, unless it is damaged, and returns its records.
+func (w *writer) takeBlock(ctx context.Context, id int64) (records []*block.Record, isIntact bool, err error) {
+	var b block.Block
+	s, err := w.prepared(ctx, loadBlock)
+	if err == nil {
+		err = scanBlock(s.QueryRowContext(ctx, id), &b)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	decoded, isIntact := new(block.Decoder).Decode(&b)
+	if !isIntact {
+		return nil, false, nil
+	}
+	records = make([]*block.Record, len(decoded))
+	for i := range decoded {
+		records[i] = &decoded[i]
+	}
+	return records, true, w.exec(ctx, "DELETE FROM blocks WHERE id = ?", id)
+}
+
+func (w *writer) insertBlocks(ctx context.Context, ids *counter, blocks ...block.Block) error {
+	for i := range blocks {
+		b := &blocks[i]
+		if err := w.exec(ctx, "INSERT INTO blocks VALUES(?,?,?,?,?,?,?,nullif(?, x''),?,?)",
+			ids.take(), b.Kind, b.Oldest, b.Newest, b.Records, b.Size, b.Checksum, b.Shapes, b.Words, b.Data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sealByKind stores records of any kinds in sealed blocks of their own.
+func (w *writer) sealByKind(ctx context.Context, ids *counter, records []*block.Record) error {
+	var byKind [block.Kinds][]*block.Record
+	for _, r := range records {
+		byKind[block.KindOf(r.Event)] = append(byKind[block.KindOf(r.Event)], r)
+	}
+	for _, records := range byKind {
+		if err := w.insertBlocks(ctx, ids, block.Seal(records)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package sqlite
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
+)
+
+// writer is the only connection that writes. Guarded by Store.mu.
+type writer struct {
+	path string
+	file os.FileInfo // the database file when it was opened
+	db   *sql.DB
+	conn *sql.Conn
+	stmt map[string]*sql.Stmt
+	ids  *tables.Numbers
+	// layout is that of the current transaction, or of the last one.
+	layout layout
+
+	hasLifetimes      bool // the lifetimes in the file are up to date
+	hasTriedLifetimes bool // see prepareLifetimes
+	addsRecords       bool // in the current transaction
+}
+
+// newWriter opens a log, or creates one of that version.
+func newWriter(ctx context.Context, path string, o Options, version int) (w *writer, err error) {
+	w = &writer{path: path, stmt: map[string]*sql.Stmt{}}
+	w.ids = tables.NewNumbers(w)
+	if !o.Existing {
+		if _, err := disk.PrepareDatabase(path); err != nil {
+			return nil, err
+		}
+	}
+	w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout(lockTimeout)))
+	if err != nil {
+		return nil, err
+	}
+	w.conn, err = w.db.Conn(ctx)
+	if err == nil {
+		err = w.setUp(ctx, o, version)
+	}
+	if err == nil {
+		w.file, err = os.Stat(path)
+	}
+	if err != nil {
+		_ = w.close()
+		return nil, err
+	}
+	return w, nil
+}
+
+// setUp configures the connection and upgrades the schema. It does not change a file that
+// is not a log.
+func (w *writer) setUp(ctx context.Context, o Options, version int) error {
+	switch v, err := versionOf(ctx, w.conn); {
+	case err != nil:
+		return err
+	case v.version == 0 && o.Existing:
+		return errEmpty
+	}
+	durable := "NORMAL"
+	journal := sqlitefile.JournalMode(w.path)
+	if o.Sync || journal != "WAL" { // With NORMAL, a power cut can corrupt a rollback journal.
+		durable = "EXTRA" // FULL would not flush the deletion of a rollback journal.
+	}
+	for _, pragma := range []string{
+		"auto_vacuum = INCREMENTAL", "journal_mode = " + journal, "synchronous = " + durable,
+		"fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the disk.
+		fmt.Sprintf("cache_size = -%d", writerCache), fmt.Sprintf("wal_autocheckpoint = %d", walPages),
+	} {
+		if _, err := w.conn.ExecContext(ctx, "PRAGMA "+pragma); err != nil {
+			return err
+		}
+	}
+	err := migrate(ctx, w.conn, version)
+	if err == nil {
+		w.layout, err = readLayout(ctx, w.conn)
+	}
+	return err
+}
+
+// view returns the view of the current transaction.
+func (w *writer) view() view { return view{reader{w.conn}, w.layout} }
+
+// alter changes the schema.
+func (w *writer) alter(ctx context.Context, script string) error {
+	_, err := w.conn.ExecContext(ctx, script)
+	return err
+}
+
+// updateLayout must be called when a transaction begins.
+func (w *writer) updateLayout(ctx context.Context) (err error) {
+	if !w.layout.isUpgraded() {
+		w.layout, err = readLayout(ctx, w.conn)
+	}
+	w.hasLifetimes = w.hasLifetimes || w.layout.hasBlocks
+	return err
+}
+
+func (w *writer) close() error {
+	var err error
+	for _, s := range w.stmt {
+		err = errors.Join(err, s.Close())
+	}
+	if w.conn != nil {
+		err = errors.Join(err, w.conn.Close())
+	}
+	if w.db != nil {
+		err = errors.Join(err, w.db.Close())
+	}
+	w.stmt = nil
+	w.conn = nil
+	w.db = nil
+	return err
+}
+
+// prepared returns the prepared statement for text, and caches it.
+func (w *writer) prepared(ctx context.Context, text string) (*sql.Stmt, error) {
+	if s := w.stmt[text]; s != nil {
+		return s, nil
+	}
+	s, err := w.conn.PrepareContext(ctx, text)
+	if err == nil {
+		w.stmt[text] = s
+	}
+	return s, err
+}
+
+func (w *writer) exec(ctx context.Context, text string, args ...any) error {
+	s, err := w.prepared(ctx, text)
+	if err == nil {
+		_, err = s.ExecContext(ctx, args...)
+	}
+	return err
+}
+
+// write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
+// outcome of a canceled commit would be unknown. The deadline of ctx limits only the wait for a lock.
+func (s *Store) write(ctx context.Context, work func(context.Context, *writer) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.closed.Load():
+		return store.ErrClosed
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case s.w == nil:
+		return fmt.Errorf("%s: %w: it was opened read-only", s.path, store.ErrReadOnly)
+	}
+	deadline, hasDeadline := ctx.Deadline()
+	ctx = context.WithoutCancel(ctx)
+	if s.w.moved() {
+		if err := s.reopenMoved(ctx); err != nil {
+			return fmt.Errorf("%s: the file was moved, and a new one cannot be opened: %w", s.path, s.wrapError(err))
+		}
+	}
+	if left := time.Until(deadline); hasDeadline && left < lockTimeout {
+		s.w.setLockTimeout(ctx, left)
+		defer s.w.setLockTimeout(ctx, lockTimeout)
+	}
+	if err := s.transact(ctx, work); err != nil {
+		return fmt.Errorf("%s: %w", s.path, err)
+	}
+	return nil
+}
+
+func (w *writer) setLockTimeout(ctx context.Context, d time.Duration) {
+	_, _ = w.conn.ExecContext(ctx, "PRAGMA "+busyTimeout(d)) // It does not access the file.
+}

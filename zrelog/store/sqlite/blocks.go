@@ -62,7 +62,7 @@ func (w *writer) addRecords(ctx context.Context, ids *counter, records []*block.
 	}
 	kind := block.KindOf(records[0].Event)
 	var count, size int
-	s, err := w.prepared(ctx, "SELECT count(*), coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE shapes IS NULL AND kind = ?")
+	s, err := w.prepared(ctx, "SELECT count(*), coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE is_open AND kind = ?")
 	if err == nil {
 		err = s.QueryRowContext(ctx, kind).Scan(&count, &size)
 	}
@@ -80,7 +80,7 @@ func (w *writer) addRecords(ctx context.Context, ids *counter, records []*block.
 
 // sealOpen replaces the open blocks of a kind with sealed ones, which also get more.
 func (w *writer) sealOpen(ctx context.Context, ids *counter, kind block.Kind, more []*block.Record) error {
-	open, err := tables.List(ctx, reader{w.conn}, "SELECT id FROM blocks INDEXED BY blocks_open WHERE shapes IS NULL AND kind = ? ORDER BY id", kind)
+	open, err := tables.List(ctx, reader{w.conn}, "SELECT id FROM blocks INDEXED BY blocks_open WHERE is_open AND kind = ? ORDER BY id", kind)
 	if err != nil {
 		return err
 	}
@@ -88,8 +88,8 @@ func (w *writer) sealOpen(ctx context.Context, ids *counter, kind block.Kind, mo
 	for _, id := range open {
 		taken, isIntact, err := w.takeBlock(ctx, id)
 		if err == nil && !isIntact {
-			// With invalid summaries, it is reported and pruned like any damaged block.
-			err = w.exec(ctx, "UPDATE blocks SET shapes = x'00' WHERE id = ?", id)
+			// It is reported and pruned like any damaged block.
+			err = w.exec(ctx, "UPDATE blocks SET is_open = 0 WHERE id = ?", id)
 		}
 		if err != nil {
 			return err
@@ -99,7 +99,7 @@ func (w *writer) sealOpen(ctx context.Context, ids *counter, kind block.Kind, mo
 	return w.insertBlocks(ctx, ids, block.Seal(append(records, more...))...)
 }
 
-// takeBlock deletes a block, unless it is damaged, and returns its records.
+// takeBlock returns the records of a block and deletes it, but not its summaries. It leaves a damaged one.
 func (w *writer) takeBlock(ctx context.Context, id int64) (records []*block.Record, isIntact bool, err error) {
 	var b block.Block
 	s, err := w.prepared(ctx, loadBlock)
@@ -120,11 +120,26 @@ func (w *writer) takeBlock(ctx context.Context, id int64) (records []*block.Reco
 	return records, true, w.exec(ctx, "DELETE FROM blocks WHERE id = ?", id)
 }
 
+// summaryID returns the row ID of a summary.
+func summaryID(index int, blockID int64) int64 { return int64(index)<<56 + blockID }
+
+func (w *writer) deleteSummaries(ctx context.Context, blockID int64) error {
+	ids := make([]int64, block.Summaries)
+	for index := range ids {
+		ids[index] = summaryID(index, blockID)
+	}
+	return w.exec(ctx, "DELETE FROM summaries WHERE id IN (SELECT value FROM json_each(?))", jsonList(ids))
+}
+
 func (w *writer) insertBlocks(ctx context.Context, ids *counter, blocks ...block.Block) error {
 	for i := range blocks {
-		b := &blocks[i]
-		if err := w.exec(ctx, "INSERT INTO blocks VALUES(?,?,?,?,?,?,?,nullif(?, x''),?,?)",
-			ids.take(), b.Kind, b.Oldest, b.Newest, b.Records, b.Size, b.Checksum, b.Shapes, b.Words, b.Data); err != nil {
+		b, id := &blocks[i], ids.take()
+		err := w.exec(ctx, "INSERT INTO blocks VALUES(?,?,?,?,?,?,?,?,?)",
+			id, b.Kind, b.Oldest, b.Newest, b.Records, b.Size, b.Checksum, b.Summaries == nil, b.Data)
+		for index := 0; index < len(b.Summaries) && err == nil; index++ {
+			err = w.exec(ctx, "INSERT INTO summaries VALUES(?,?)", summaryID(index, id), b.Summaries[index])
+		}
+		if err != nil {
 			return err
 		}
 	}

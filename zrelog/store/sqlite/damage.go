@@ -30,6 +30,9 @@ func (w *writer) dropDamaged(ctx context.Context, p *part) error {
 	if err := w.exec(ctx, "DELETE FROM blocks WHERE (id, oldest, newest) = (?,?,?)", p.id, p.Oldest, p.Newest); err != nil {
 		return err
 	}
+	if err := w.deleteSummaries(ctx, p.id); err != nil {
+		return err
+	}
 	first, last := p.Oldest/microsPerMinute, p.Newest/microsPerMinute
 	same := everything()
 	same.isOldestFirst = true

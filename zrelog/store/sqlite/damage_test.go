@@ -23,11 +23,12 @@ const blockRecords = 1000
 
 // numbered returns the lines from first on, ten a second, with texts that do not compress well.
 func numbered(first, count int) (all []zrelog.Record) {
+	random := rand.New(rand.NewPCG(uint64(first), 0))
 	for n := first; n < first+count; n++ {
 		at := modelStart.Add(time.Duration(n) * 100 * time.Millisecond).UnixNano()
 		all = append(all, zrelog.Record{
 			Time: at, Received: at, Node: zre.ID{1, byte(n % 2)}, Seq: uint64(n), Level: zrelog.Info,
-			Text: fmt.Sprintf("line %x %x", rand.Uint64(), rand.Uint64()),
+			Text: fmt.Sprintf("line l%x %x", random.Uint64(), random.Uint64()),
 		})
 	}
 	return all
@@ -50,10 +51,10 @@ func threeBlocks(t *testing.T) (path string, data []byte) {
 func damage(t *testing.T, path string, marker []byte, change func(page []byte, at int)) {
 	const pageSize = 4096
 	file := check.Must(os.ReadFile(path))
-	for ; !bytes.Contains(file, marker[:16]); marker = marker[16:] { // Those are on two pages.
-		continue
+	if !bytes.Contains(file, marker[:8]) { // They are on two pages.
+		marker = marker[8:]
 	}
-	at := bytes.Index(file, marker[:16])
+	at := bytes.Index(file, marker[:8])
 	change(file[at/pageSize*pageSize:][:pageSize], at%pageSize)
 	check.NoError(t, os.WriteFile(path, file, 0o600))
 }
@@ -72,24 +73,33 @@ func readAll(ctx context.Context, s *Store, f store.Filter) (count int, damaged 
 
 func flipAByte(page []byte, at int) { page[at] ^= 1 }
 
+func clearThePage(page []byte, _ int) { clear(page) }
+
+func TestADamagedSummaryCostsNothing(t *testing.T) {
+	t.Parallel()
+	for _, change := range []func([]byte, int){flipAByte, clearThePage} {
+		path, _ := threeBlocks(t)
+		s := check.Must(Open(t.Context(), path, Options{ReadOnly: true}))
+		var filter []byte
+		check.NoError(t, s.read.QueryRow("SELECT data FROM summaries WHERE id >> 56 = unicode('l') % 16 LIMIT 1 OFFSET 1").Scan(&filter))
+		check.NoError(t, s.Close())
+		damage(t, path, filter, change)
+		s = check.Must(Open(t.Context(), path, Options{ReadOnly: true}))
+		defer s.Close()
+		count, damaged, err := readAll(t.Context(), s, store.Filter{Text: "line"})
+		check.NoError(t, err)
+		check.Equal(t, "records", count, 3*blockRecords)
+		check.Equal(t, "damage", damaged, nil)
+	}
+}
+
 func TestADamagedBlockCostsOnlyItsRecords(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		column string
-		change func([]byte, int)
-	}{
-		"a byte":               {"data", flipAByte},
-		"a page of the data":   {"data", func(page []byte, _ int) { clear(page) }},
-		"a page of the filter": {"words", func(page []byte, _ int) { copy(page, bytes.Repeat([]byte{0xa5}, len(page))) }},
-	} {
+	for name, change := range map[string]func([]byte, int){"a byte": flipAByte, "a page": clearThePage} {
 		t.Run(name, func(t *testing.T) {
-			path, _ := threeBlocks(t)
+			path, data := threeBlocks(t)
+			damage(t, path, data[len(data)/2:], change)
 			s := check.Must(Open(t.Context(), path, Options{ReadOnly: true}))
-			var column []byte
-			check.NoError(t, s.read.QueryRow("SELECT "+c.column+" FROM blocks ORDER BY id LIMIT 1 OFFSET 1").Scan(&column))
-			check.NoError(t, s.Close())
-			damage(t, path, column[len(column)*3/4:], c.change)
-			s = check.Must(Open(t.Context(), path, Options{ReadOnly: true}))
 			defer s.Close()
 			for _, f := range []store.Filter{{}, {Oldest: true}, {Text: "line"}, {Text: "line", Oldest: true, Level: zrelog.Info}} {
 				count, damaged, err := readAll(t.Context(), s, f)
@@ -128,7 +138,7 @@ func TestPruningDeletesADamagedBlock(t *testing.T) {
 func TestPruningPassesABlockWithBrokenPages(t *testing.T) {
 	t.Parallel()
 	path, data := threeBlocks(t)
-	damage(t, path, data[len(data)/2:], func(page []byte, _ int) { clear(page) })
+	damage(t, path, data[len(data)/2:], clearThePage)
 	var log strings.Builder
 	s := check.Must(Open(t.Context(), path, Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
 	defer s.Close()

@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 )
 
 var modelSeeds = flag.Int("seeds", 0, "run the model with so many seeds")
@@ -346,7 +347,7 @@ func (m *model) checkAll() {
 
 // checkReferences compares what repeats the records in blocks, once there are no others.
 func (m *model) checkReferences() {
-	var got, want struct{ facts, peers, groups int }
+	var got, want struct{ facts, peers, groups, extraSummaries int }
 	for _, r := range m.list {
 		count := map[bool]int{true: 1}
 		want.facts += count[slices.Contains(store.Presences, r.Event)]
@@ -359,7 +360,9 @@ func (m *model) checkReferences() {
 			return nil
 		}
 		return v.QueryRowContext(m.t.Context(), "SELECT (SELECT count(*) FROM facts), (SELECT coalesce(sum(mentions), 0) FROM nodes), "+
-			"(SELECT coalesce(sum(mentions), 0) FROM groups)").Scan(&got.facts, &got.peers, &got.groups)
+			"(SELECT coalesce(sum(mentions), 0) FROM groups), "+
+			"(SELECT count(*) FROM summaries) - ? * (SELECT count(*) FROM blocks WHERE NOT is_open)",
+			block.Summaries).Scan(&got.facts, &got.peers, &got.groups, &got.extraSummaries)
 	}))
 	check.Equal(m.t, "references", got, want)
 }

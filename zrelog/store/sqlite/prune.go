@@ -51,7 +51,7 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 			return err
 		}
 		if v.hasBlocks {
-			err = v.QueryRowContext(ctx, "SELECT coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE shapes IS NULL").Scan(&open)
+			err = v.QueryRowContext(ctx, "SELECT coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE is_open").Scan(&open)
 		}
 		if err == nil {
 			held, err = tables.Arrivals(ctx, v)

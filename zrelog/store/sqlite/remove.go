@@ -165,6 +165,9 @@ func (w *writer) rewriteWithout(ctx context.Context, blocks map[int64]bool, remo
 	var kept []*block.Record
 	for id := range blocks {
 		records, isIntact, err := w.takeBlock(ctx, id)
+		if err == nil {
+			err = w.deleteSummaries(ctx, id)
+		}
 		if err != nil {
 			return err
 		}

@@ -10,20 +10,24 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 )
 
-// A blockSource provides the blocks of a scan whose summaries allow a match.
+// A blockSource provides the blocks of a scan whose summaries allow a match. Its statements are short, so it leaves it to
+// the scan to watch the context, which costs the driver more than a step.
 type blockSource struct {
-	v    view
-	c    *criteria
-	need block.Need
-	load *sql.Stmt
+	v     view
+	c     *criteria
+	needs []block.Need
+	load  *sql.Stmt
 
 	list   *sql.Rows // nil until it is needed
 	listed int
-	// skipsSummaries is true after SQLite has rejected a page of some block. The index alone still lists the others.
+	// skipsSummaries is true after SQLite has rejected one of their pages.
 	skipsSummaries bool
 
-	next          *part // nil if it has been read
-	shapes, words sql.RawBytes
+	isListed bool // next has not been read
+	next     part
+	// summaries are the shapes of next, and the filter for each need. A block that lacks them may contain anything.
+	summaries []ownedBlob
+	columns   []any // point to those two
 }
 
 // loadBlock selects the columns for scanBlock.
@@ -61,11 +65,17 @@ func (b *ownedBlob) Scan(value any) error {
 
 func newBlockSource(ctx context.Context, v view, c *criteria) (*blockSource, error) {
 	load, err := v.PrepareContext(ctx, loadBlock)
-	return &blockSource{v: v, c: c, need: block.NeedOf(c.search), load: load, skipsSummaries: len(c.broken) > 0}, err
+	s := &blockSource{v: v, c: c, needs: block.NeedsOf(c.search), load: load}
+	s.summaries = make([]ownedBlob, 1+len(s.needs))
+	s.columns = []any{&s.next.id, (*lenientNumber)(&s.next.Kind), &s.next.Oldest, &s.next.Newest}
+	for i := range s.summaries {
+		s.columns = append(s.columns, &s.summaries[i])
+	}
+	return s, err
 }
 
 func (s *blockSource) start(ctx context.Context) (at int64, ok bool, err error) {
-	if s.next == nil {
+	if !s.isListed {
 		ok, err = s.advance(ctx)
 		if sqlitefile.Code(err) == sqlitefile.Corrupt && !s.skipsSummaries {
 			s.skipsSummaries = true
@@ -85,7 +95,7 @@ func (s *blockSource) start(ctx context.Context) (at int64, ok bool, err error) 
 func (s *blockSource) advance(ctx context.Context) (ok bool, err error) {
 	if s.list == nil {
 		first, last := s.c.micros()
-		s.list, err = s.v.QueryContext(ctx, s.listBlocks(), first, last, s.c.kinds(), s.listed)
+		s.list, err = s.v.QueryContext(context.WithoutCancel(ctx), s.listBlocks(), first, last, s.c.kinds(), s.listed)
 		if err != nil {
 			return false, err
 		}
@@ -94,37 +104,49 @@ func (s *blockSource) advance(ctx context.Context) (ok bool, err error) {
 		return false, s.list.Err()
 	}
 	s.listed++
-	s.next = new(part)
-	err = s.list.Scan(&s.next.id, &s.next.Kind, &s.next.Oldest, &s.next.Newest, &s.shapes, &s.words)
-	return err == nil, err
+	err = s.list.Scan(s.columns...)
+	s.isListed = err == nil
+	return s.isListed, err
 }
 
 // listBlocks returns the query for advance. It reads only the summaries that can rule out a block.
 func (s *blockSource) listBlocks() string {
-	shapes, words, start := "NULL", "NULL", "newest"
-	if s.c.testsShapes() && !s.skipsSummaries {
-		shapes = "shapes"
+	summary := func(index int, isNeeded bool) string {
+		if !isNeeded || s.skipsSummaries {
+			return ", NULL"
+		}
+		return fmt.Sprintf(", (SELECT data FROM summaries WHERE id = b.id + %d)", summaryID(index, 0))
 	}
-	if len(s.need) > 0 && !s.skipsSummaries {
-		words = "words"
+	summaries := summary(block.ShapesSummary, s.c.testsShapes())
+	for _, need := range s.needs {
+		summaries += summary(need.Summary, true)
 	}
+	start := "newest"
 	if s.c.isOldestFirst {
 		start = "oldest"
 	}
-	return fmt.Sprintf("SELECT id, kind, oldest, newest, %s, %s FROM blocks INDEXED BY blocks_%s "+
-		"WHERE newest >= ? AND oldest <= ? AND (1 << kind) & ? ORDER BY %[3]s %s LIMIT -1 OFFSET ?", shapes, words, start, s.c.direction())
+	return fmt.Sprintf("SELECT id, kind, oldest, newest%s FROM blocks b INDEXED BY blocks_%s "+
+		"WHERE newest >= ? AND oldest <= ? AND (1 << kind) & ? ORDER BY %[2]s %s LIMIT -1 OFFSET ?", summaries, start, s.c.direction())
+}
+
+func (s *blockSource) mayMatch() bool {
+	for i := range s.needs {
+		if !s.needs[i].IsMetBy(s.summaries[1+i]) {
+			return false
+		}
+	}
+	return block.MayHaveShape(s.summaries[0], s.c.acceptsShape)
 }
 
 func (s *blockSource) read(ctx context.Context) (*part, error) {
-	p := s.next
-	s.next = nil
-	if !block.MayHaveShape(s.shapes, s.c.acceptsShape) || !s.need.IsMetBy(s.words) {
+	s.isListed = false
+	if !s.mayMatch() {
 		return nil, nil
 	}
+	p := new(s.next)
 	if s.c.broken[p.id] {
 		return p, nil
 	}
-	// Watching the context would cost more than reading a small block.
 	err := scanBlock(s.load.QueryRowContext(context.WithoutCancel(ctx), p.id), &p.Block)
 	if err == nil && p.Data == nil && s.c.broken != nil {
 		s.c.broken[p.id] = true

@@ -17,13 +17,16 @@ CREATE TABLE blocks(
 	records INTEGER NOT NULL,
 	size INTEGER NOT NULL,              -- of the JSON
 	checksum INTEGER NOT NULL,          -- CRC-32C of data
-	shapes BLOB,                        -- NULL: the block is open
-	words BLOB,
+	is_open INTEGER NOT NULL,
 	data BLOB NOT NULL                  -- JSON; compressed with zlib unless it has that size
 );
 CREATE INDEX blocks_oldest ON blocks(oldest, newest, kind);
 CREATE INDEX blocks_newest ON blocks(newest, oldest, kind);
-CREATE INDEX blocks_open ON blocks(kind, size) WHERE shapes IS NULL;
+CREATE INDEX blocks_open ON blocks(kind, size) WHERE is_open;
+CREATE TABLE summaries(                 -- a search reads the same few of every block, so those are adjacent
+	id INTEGER PRIMARY KEY,             -- the summary's index << 56, + the block's ID
+	data BLOB NOT NULL
+);
 CREATE TABLE facts(                     -- repeats the events that snapshots need
 	node INTEGER NOT NULL,
 	peer INTEGER NOT NULL,

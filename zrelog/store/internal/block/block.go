@@ -24,9 +24,16 @@ type Block struct {
 	Records        int64
 	Size           int64  // the size of the JSON; Data is compressed unless it has this size
 	Checksum       uint32 // the CRC-32C of Data
-	Shapes, Words  []byte // nil in an open block
 	Data           []byte
+	Summaries      [][]byte // nil in an open block
 }
+
+// A sealed block has a summary for each filter of words, followed by that of its shapes.
+const (
+	filters       = 16
+	ShapesSummary = filters
+	Summaries     = filters + 1
+)
 
 // Open returns an open block with at least one record.
 func Open(records []*Record) Block {

@@ -3,9 +3,9 @@ package block
 import (
 	"bytes"
 	"compress/zlib"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"math"
 	"math/rand/v2"
@@ -107,32 +107,35 @@ func TestSealSeparatesClocksThatDiffer(t *testing.T) {
 	check.Equal(t, "blocks for the history of one node", len(Seal(backdated)), 1)
 }
 
+func mayMatch(summaries [][]byte, search logsearch.Search) bool {
+	return !slices.ContainsFunc(NeedsOf(search), func(n Need) bool { return !n.IsMetBy(summaries[n.Summary]) })
+}
+
 func TestEveryChangedByteIsNoticed(t *testing.T) {
 	b := Seal([]*Record{line(0, 1, 0, strings.Repeat("word ", 50))})[0]
-	need := NeedOf(logsearch.New("word", nil))
-	for _, column := range [][]byte{b.Data, b.Shapes, b.Words} {
+	shapes := b.Summaries[ShapesSummary]
+	for _, column := range append([][]byte{b.Data}, b.Summaries...) {
 		for i := range column {
 			column[i] ^= 0xff
 			_, isIntact := new(Decoder).Decode(&b)
 			check.Equal(t, "whether it is intact", isIntact, &column[0] != &b.Data[0])
-			check.Equal(t, "whether it may have the word", need.IsMetBy(b.Words), true)
-			check.Equal(t, "whether it may have the node", MayHaveShape(b.Shapes, func(s *Shape) bool { return s.Node == 1 }), true)
+			check.Equal(t, "whether it may have the word", mayMatch(b.Summaries, logsearch.New("word", nil)), true)
+			check.Equal(t, "whether it may have the node", MayHaveShape(shapes, func(s *Shape) bool { return s.Node == 1 }), true)
 			column[i] ^= 0xff
 		}
 	}
-	check.Equal(t, "whether it may have another node", MayHaveShape(b.Shapes, func(s *Shape) bool { return s.Node == 2 }), false)
+	check.Equal(t, "whether it may have another node", MayHaveShape(shapes, func(s *Shape) bool { return s.Node == 2 }), false)
 }
 
 const sample = "Connection refused by 10.0.0.7:5670, peer aa:0b:cc 日本語 café id 4f3a9c21e77 then 1.7.0"
 
 // Stored filters would stop working if this changed.
 func TestTheFilterIsStable(t *testing.T) {
-	check.Equal(t, "the filter", hex.EncodeToString(Seal([]*Record{line(0, 1, 0, sample)})[0].Words), "9c044b4751bba0440d3ca4dac997d2c11c163442b710fcb93418c77238350d90db154e698c02909a"+
-		"1dc8302432f3d4494b488f3c3dc4cc5a683e876c3e40c63be459e952a7cbf2ab8bc2bd83bd438f")
+	check.Equal(t, "the checksum of the summaries", crc32.ChecksumIEEE(slices.Concat(Seal([]*Record{line(0, 1, 0, sample)})[0].Summaries...)), 1127108394)
 }
 
 func TestTheFilterRulesOutWhatIsAbsent(t *testing.T) {
-	words := Seal([]*Record{line(0, 1, 0, sample)})[0].Words
+	words := Seal([]*Record{line(0, 1, 0, sample)})[0].Summaries
 	for want, searches := range map[bool][]string{
 		true: {
 			"refused", "connection*", "c*", "connec*", `"conn* refused by"`, "4f3a9c*", "4f3a9c2*", "4*", "10.0.0.7", "10.0.0.7*", "aa:0b:cc",
@@ -141,7 +144,7 @@ func TestTheFilterRulesOutWhatIsAbsent(t *testing.T) {
 		false: {"absent", "connect", "connectx*", "z*", "4f3a9d*", "4f3a9d2*", `"by refused"`, "10.0.7.0", "aa:cc:0b", "other=refused"},
 	} {
 		for _, text := range searches {
-			check.Equal(t, text, NeedOf(logsearch.New(text, []string{"absent"})).IsMetBy(words), want)
+			check.Equal(t, text, mayMatch(words, logsearch.New(text, []string{"absent"})), want)
 		}
 	}
 }
@@ -152,17 +155,17 @@ func TestALargeFilterIsSelective(t *testing.T) {
 	for range 30_000 {
 		ids = append(ids, fmt.Sprint(rng.IntN(1e6)*2))
 	}
-	words := new(wordSet).filterOf([]*Record{line(0, 1, 0, strings.Join(ids, " "))})
+	words := new(wordSet).filtersOf([]*Record{line(0, 1, 0, strings.Join(ids, " "))})
 	for _, id := range ids[:2000] {
-		check.Equal(t, id, NeedOf(logsearch.New(id, nil)).IsMetBy(words), true)
+		check.Equal(t, id, mayMatch(words, logsearch.New(id, nil)), true)
 	}
 	passed := 0
 	for odd := 1; odd < 4000; odd += 2 {
-		if NeedOf(logsearch.New(fmt.Sprint(odd), nil)).IsMetBy(words) {
+		if mayMatch(words, logsearch.New(fmt.Sprint(odd), nil)) {
 			passed++
 		}
 	}
-	if passed > 50 {
+	if passed > 25 {
 		t.Errorf("%d of 2000 absent words pass", passed)
 	}
 }
@@ -177,8 +180,8 @@ func FuzzSearch(f *testing.F) {
 		}
 		r := &Record{Content: []byte(content)}
 		search := logsearch.New(text, nil)
-		words := new(wordSet).filterOf([]*Record{r})
-		if search.MatchesContent(new(logsearch.Fields), r.Content) && !NeedOf(search).IsMetBy(words) {
+		words := new(wordSet).filtersOf([]*Record{r})
+		if search.MatchesContent(new(logsearch.Fields), r.Content) && !mayMatch(words, search) {
 			t.Error("the filter hides a match")
 		}
 		records, _ := parseJSON(nil, r.Content)

@@ -2,20 +2,20 @@ package block
 
 import "math/bits"
 
-// With these, a filter seems to contain one in 75 absent entries.
+// With these, a filter seems to contain one in 200 absent entries.
 const (
-	bitsPerEntry = 9
-	probes       = 6
+	bitsPerEntry = 11
+	probes       = 7
 )
 
 // A bloom is a Bloom filter of hashes. It is never empty.
 type bloom []byte
 
 func newBloom(entries []uint64) bloom {
-	const minSize = 8
+	const minSize = 2
 	b := make(bloom, minSize+len(entries)*bitsPerEntry/8)
 	for _, entry := range entries {
-		at, step := firstProbe(entry)
+		at, step := b.firstProbe(entry)
 		for range probes {
 			index, mask := b.bit(at)
 			b[index] |= mask
@@ -26,7 +26,7 @@ func newBloom(entries []uint64) bloom {
 }
 
 func (b bloom) has(entry uint64) bool {
-	at, step := firstProbe(entry)
+	at, step := b.firstProbe(entry)
 	for range probes {
 		if index, mask := b.bit(at); b[index]&mask == 0 {
 			return false
@@ -36,8 +36,10 @@ func (b bloom) has(entry uint64) bool {
 	return true
 }
 
-// firstProbe mixes an entry, because similar words have similar hashes.
-func firstProbe(entry uint64) (at, step uint64) {
+// firstProbe mixes an entry, because similar words have similar hashes. It includes the size, so that an entry does not
+// collide with the same common words in every block.
+func (b bloom) firstProbe(entry uint64) (at, step uint64) {
+	entry += uint64(len(b)) * tripleSeed
 	at = (entry ^ entry>>32) * prefixSeed
 	return at, (at ^ at>>32) * pairSeed
 }

@@ -11,6 +11,6 @@
 // attributes are omitted if there are none.
 //
 // An open block is just that JSON, so that a small transaction is cheap. A sealed block is compressed with zlib, which
-// the sqlite3 shell can expand, and has two summaries with which a search can skip it: its shapes, and a Bloom filter
-// of its words. Each summary ends with a CRC-32C. If that is wrong, the block may contain anything.
+// the sqlite3 shell can expand, and has summaries with which a search can skip it: its shapes, and Bloom filters
+// of its words, which are divided by their first byte so that a search reads only a few. Each summary ends with a CRC-32C. If that is wrong, the block may contain anything.
 package block

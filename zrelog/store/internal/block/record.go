@@ -9,7 +9,7 @@ import (
 )
 
 // A Kind is a set of events that share blocks, because they are similar and are read together.
-type Kind int
+type Kind int64
 
 // The kinds. Their numbers are stored.
 const (

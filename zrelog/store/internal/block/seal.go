@@ -66,8 +66,7 @@ func (s *sealer) seal(records []*Record) Block {
 		data = s.json
 	}
 	b := withData(records, len(s.json), bytes.Clone(data))
-	b.Shapes = shapesOf(records)
-	b.Words = s.words.filterOf(records)
+	b.Summaries = append(s.words.filtersOf(records), shapesOf(records))
 	return b
 }
 

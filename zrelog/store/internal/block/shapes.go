@@ -29,7 +29,7 @@ func shapesOf(records []*Record) (list []byte) {
 	return withChecksum(list)
 }
 
-// MayHaveShape reports whether a block with these Shapes may have a record whose shape is wanted.
+// MayHaveShape reports whether a block with that summary of its shapes may have a record whose shape is wanted.
 func MayHaveShape(shapes []byte, isWanted func(*Shape) bool) bool {
 	list, isIntact := withoutChecksum(shapes)
 	var s Shape

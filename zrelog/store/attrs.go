@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/text/jsonreader"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -79,41 +80,53 @@ func ParseAttrs(text []byte) (map[string]any, error) {
 	if len(text) == 0 {
 		return nil, nil
 	}
-	dec := json.NewDecoder(bytes.NewReader(text))
-	dec.UseNumber()
-	var attrs map[string]any
-	if err := dec.Decode(&attrs); err != nil {
+	v, ok := parseValue(&jsonreader.Reader{Rest: text}, maxNesting)
+	attrs, isObject := v.(map[string]any)
+	if !ok || !isObject && v != nil {
 		return nil, fmt.Errorf("%w: attributes are not JSON: %.80q", ErrCorrupt, text)
 	}
 	if len(attrs) == 0 {
 		return nil, nil
 	}
-	return numbers(attrs).(map[string]any), nil
+	return attrs, nil
 }
 
-// numbers converts the json.Number values in v to a record's number types, in place.
-func numbers(v any) any {
-	switch v := v.(type) {
-	case json.Number:
-		if strings.ContainsAny(v.String(), ".eE") {
-			f, _ := v.Float64() // if out of range, use the nearest value
-			return f
-		}
-		if n, err := v.Int64(); err == nil {
-			return n
-		}
-		n, _ := strconv.ParseUint(v.String(), 10, 64)
-		return n
-	case []any:
-		for i, e := range v {
-			v[i] = numbers(e)
-		}
-	case map[string]any:
-		for name, e := range v {
-			v[name] = numbers(e)
-		}
+// maxNesting limits the recursion for a damaged record, as in encoding/json.
+const maxNesting = 10000
+
+// parseValue reads a value that has at most depth levels of objects and arrays.
+func parseValue(r *jsonreader.Reader, depth int) (any, bool) {
+	switch r.Peek() {
+	case '{':
+		object := map[string]any{}
+		ok := depth > 0 && r.Object(func(key string) (ok bool) {
+			object[key], ok = parseValue(r, depth-1)
+			return ok
+		})
+		return object, ok
+	case '[':
+		array := []any{}
+		ok := depth > 0 && r.Array(func() bool {
+			element, ok := parseValue(r, depth-1)
+			array = append(array, element)
+			return ok
+		})
+		return array, ok
 	}
-	return v
+	return r.Scalar(parseNumber)
+}
+
+// parseNumber converts a JSON number to one of a record's number types.
+func parseNumber(text string) any {
+	if strings.ContainsAny(text, ".eE") {
+		f, _ := strconv.ParseFloat(text, 64) // if out of range, use the nearest value
+		return f
+	}
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return n
+	}
+	n, _ := strconv.ParseUint(text, 10, 64)
+	return n
 }
 
 // Lost returns the number of missing records in a Gap, and 0 for other records.

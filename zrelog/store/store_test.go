@@ -119,3 +119,26 @@ func TestCursorAsText(t *testing.T) {
 		}
 	}
 }
+
+func TestParseAttrsOfDamagedRecords(t *testing.T) {
+	nested := func(opening, closing string, depth int) string {
+		return `{"a":` + strings.Repeat(opening, depth-1) + "1" + strings.Repeat(closing, depth-1) + "}"
+	}
+	for text, isCorrupt := range map[string]bool{
+		"null": false, "{}": false, nested("[", "]", 10000): false, nested(`{"a":`, "}", 10000): false,
+		"nul": true, `{"a":[x]}`: true, `{"a":}`: true, nested("[", "]", 10001): true, nested(`{"a":`, "}", 10001): true,
+	} {
+		if _, err := store.ParseAttrs([]byte(text)); errors.Is(err, store.ErrCorrupt) != isCorrupt {
+			t.Errorf("%.20s (%d bytes): %v", text, len(text), err)
+		}
+	}
+}
+
+func BenchmarkParseAttrs(b *testing.B) {
+	text := store.AppendAttrs(nil, map[string]any{"status": int64(200), "path": "/orders", "ms": 1.5, "user": "ann"})
+	for b.Loop() {
+		if _, err := store.ParseAttrs(text); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -1,9 +1,11 @@
 package logparse
 
 import (
-	"encoding/json"
+	"bytes"
 	"strconv"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/jsonreader"
 )
 
 // maxNesting limits the decoder's recursion. It exceeds zrelog.MaxDepth, so that a level is still found after a value
@@ -13,14 +15,9 @@ const maxNesting = 1000
 // jsonFields decodes a line that is one JSON object. If it is not, jsonFields returns the fields before the error.
 // Unlike json.Unmarshal, it keeps duplicate keys and their order.
 func jsonFields(line string) (all fields, ok bool) {
-	line = quoteNonFinite(line)
-	dec := json.NewDecoder(strings.NewReader(line))
-	dec.UseNumber()
-	if !skipDelimiter(dec, '{') {
-		return nil, false
-	}
-	all, ok = jsonObject(dec, maxNesting)
-	return all, ok && strings.TrimSpace(line[dec.InputOffset():]) == ""
+	r := jsonreader.Reader{Rest: []byte(quoteNonFinite(line))}
+	all, ok = jsonObject(&r, maxNesting)
+	return all, ok && len(bytes.TrimSpace(r.Rest)) == 0
 }
 
 // stringOrNonFinite matches a JSON string, even a truncated one, or a number that JSON lacks.
@@ -39,56 +36,35 @@ func quoteNonFinite(line string) string {
 	})
 }
 
-func skipDelimiter(dec *json.Decoder, want json.Delim) bool {
-	got, err := dec.Token()
-	return err == nil && got == want
+func jsonObject(r *jsonreader.Reader, depth int) (all fields, ok bool) {
+	ok = r.Object(func(key string) bool {
+		value, ok := jsonValue(r, depth)
+		if ok {
+			all = append(all, field{key, value})
+		}
+		return ok
+	})
+	return all, ok
 }
 
-func jsonObject(dec *json.Decoder, depth int) (fields, bool) {
-	var all fields
-	for dec.More() {
-		next, err := dec.Token()
-		key, isKey := next.(string)
-		if err != nil || !isKey {
-			return all, false
-		}
-		value, ok := jsonValue(dec, depth)
-		if !ok {
-			return all, false
-		}
-		all = append(all, field{key, value})
-	}
-	return all, skipDelimiter(dec, '}')
-}
-
-func jsonArray(dec *json.Decoder, depth int) ([]any, bool) {
-	all := []any{}
-	for dec.More() {
-		value, ok := jsonValue(dec, depth)
-		if !ok {
-			return nil, false
-		}
-		all = append(all, value)
-	}
-	return all, skipDelimiter(dec, ']')
-}
-
-func jsonValue(dec *json.Decoder, depth int) (any, bool) {
-	next, err := dec.Token()
-	if err != nil || depth == 0 {
+func jsonValue(r *jsonreader.Reader, depth int) (any, bool) {
+	if depth == 0 {
 		return nil, false
 	}
-	switch next {
-	case json.Delim('{'):
-		inner, ok := jsonObject(dec, depth-1)
+	switch r.Peek() {
+	case '{':
+		inner, ok := jsonObject(r, depth-1)
 		return inner.addTo(map[string]any{}), ok
-	case json.Delim('['):
-		return jsonArray(dec, depth-1)
+	case '[':
+		all := []any{}
+		ok := r.Array(func() bool {
+			value, ok := jsonValue(r, depth-1)
+			all = append(all, value)
+			return ok
+		})
+		return all, ok
 	}
-	if number, ok := next.(json.Number); ok {
-		return numberValue(string(number)), true
-	}
-	return next, true
+	return r.Scalar(numberValue)
 }
 
 // numberValue converts a JSON number. An integer beyond 64 bits stays a string, so that it keeps its digits.

@@ -16,7 +16,7 @@ var (
 // logfmtFields decodes a line that consists only of key=value pairs. If it does not, logfmtFields returns the
 // pairs that it starts with.
 func logfmtFields(line string) (all fields, ok bool) {
-	if !logfmtStart().MatchString(line) {
+	if !firstWordHas(line, '=') || !logfmtStart().MatchString(line) {
 		return nil, false
 	}
 	if strings.Contains(line, `\`) || strings.Contains(line, `"=`) {

@@ -26,7 +26,6 @@ var (
 	rubyHeader     = pattern(`^[DIWEF], \[\d{4}-\d\d-\d\dT`)
 	dotNETCategory = pattern(`^ \S+\[-?\d+\]`)
 	isoTimeAlone   = pattern(`^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? $`)
-	camelCase      = pattern(`[a-z][A-Z]`)
 )
 
 // initials contains the levels with which klog and Ruby's Logger start a line.
@@ -34,10 +33,13 @@ var initials = map[byte]zrelog.Level{'D': zrelog.Debug, 'I': zrelog.Info, 'W': z
 
 // plainLevel returns the level that the prefix of a line of plain text states.
 func plainLevel(line string) zrelog.Level {
-	if match := syslogHeader().FindStringSubmatch(line); match != nil {
-		return syslogLevel(match[1])
+	if strings.HasPrefix(line, "<") {
+		if match := syslogHeader().FindStringSubmatch(line); match != nil {
+			return syslogLevel(match[1])
+		}
 	}
-	if klogHeader().MatchString(line) || rubyHeader().MatchString(line) {
+	hasInitial := len(line) > 1 && (isDigit(line[1]) || line[1] == ',') && initials[line[0]] != noLevel
+	if hasInitial && (klogHeader().MatchString(line) || rubyHeader().MatchString(line)) {
 		return initials[line[0]]
 	}
 	var p prefix
@@ -83,7 +85,7 @@ func (p *prefix) accept(t token) bool {
 		return false
 	}
 	p.isAfterName = true
-	if strings.ContainsAny(name, "0123456789._-/:@=") || camelCase().MatchString(name) {
+	if strings.ContainsAny(name, "0123456789._-/:@=") || isCamelCase(name) {
 		return true
 	}
 	if isUpper(name) {

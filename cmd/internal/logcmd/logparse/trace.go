@@ -83,7 +83,7 @@ func (s traceState) relationOf(line string) relation {
 		return unrelated
 	case isPythonHeader(line), isException(line):
 		return opens
-	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, qualifiedName().MatchString(line):
+	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, firstWordHas(line, '.') && qualifiedName().MatchString(line):
 		return undecided
 	case strings.Contains(line, "Exception: ") && bareException().MatchString(line):
 		return undecided

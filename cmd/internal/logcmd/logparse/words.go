@@ -46,4 +46,20 @@ func hasTimeOrDate(word string) bool {
 	return false
 }
 
+// isCamelCase reports whether an ASCII capital in word follows a small letter.
+func isCamelCase(word string) bool {
+	for i := 1; i < len(word); i++ {
+		if 'a' <= word[i-1] && word[i-1] <= 'z' && 'A' <= word[i] && word[i] <= 'Z' {
+			return true
+		}
+	}
+	return false
+}
+
+// firstWordHas reports whether c occurs in line before the first space. It saves most lines a regular expression.
+func firstWordHas(line string, c byte) bool {
+	word, _, _ := strings.Cut(line, " ")
+	return strings.IndexByte(word, c) >= 0
+}
+
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }

@@ -37,6 +37,7 @@ func BenchmarkPrinting(b *testing.B) {
 	for name, work := range map[string]func() error{
 		"json": func() error { return (&recordForm{json: true}).printer(io.Discard).page(s.entries) },
 		"csv":  func() error { return (&recordForm{csv: true}).printer(io.Discard).page(s.entries) },
+		"text": func() error { return (&recordForm{}).printer(io.Discard).page(s.entries) },
 		"fold": func() error {
 			_, err := foldLog(b.Context(), s, store.Filter{}, 100, false, io.Discard)
 			return err

@@ -105,7 +105,8 @@ type recordPrinter struct {
 	out   *console.Printer
 	pal   console.Palette
 	table *recordTable // nil if not CSV
-	day   string       // date of the previous record
+	json  jsonFormatter
+	day   string // date of the previous record
 }
 
 func (p *recordPrinter) record(r *zrelog.Record) {
@@ -113,7 +114,7 @@ func (p *recordPrinter) record(r *zrelog.Record) {
 	case p.table != nil:
 		p.table.record(r)
 	case p.out.JSON:
-		p.out.Object(jsonRecordOf(r))
+		_, _ = p.out.W.Write(p.json.format(r)) // flush reports the error.
 	default:
 		p.dayOf(collectedAt(r))
 		p.out.Linef("%s", recordLine(r, p.pal))

@@ -16,7 +16,8 @@ import (
 // recordLine returns a record as text: the time, the level, the reporter, the message and
 // its attributes.
 func recordLine(r *zrelog.Record, pal console.Palette) string {
-	level := fmt.Sprintf("%-7s", r.Level)
+	const nameWidth = len("WARNING")
+	level := padded(r.Level.String(), nameWidth)
 	switch r.Level {
 	case zrelog.Error:
 		level = pal.Bad(level)
@@ -27,8 +28,8 @@ func recordLine(r *zrelog.Record, pal console.Palette) string {
 	default:
 		level = pal.Faint(level)
 	}
-	line := fmt.Sprintf("%s %s %s %s", pal.Faint(collectedAt(r).Local().Format("15:04:05.000")), level, pal.Name(reporter(r)),
-		pal.Strong(fmt.Sprintf("%-7s", r.Event)))
+	clock := pal.Faint(collectedAt(r).Local().Format("15:04:05.000"))
+	line := clock + " " + level + " " + pal.Name(reporter(r)) + " " + pal.Strong(padded(r.Event.String(), nameWidth))
 	for _, part := range []string{subject(r), console.Escape(r.Group), attributes(r, pal)} {
 		if part != "" {
 			line += " " + part
@@ -75,6 +76,9 @@ func subject(r *zrelog.Record) string {
 // attributes formats the attributes as sorted name=value pairs. Nested attributes are prefixed with
 // their group's name.
 func attributes(r *zrelog.Record, pal console.Palette) string {
+	if len(r.Attrs) == 0 {
+		return ""
+	}
 	var list []string
 	var walk func(prefix string, attrs map[string]any)
 	walk = func(prefix string, attrs map[string]any) {

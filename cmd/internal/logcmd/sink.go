@@ -18,8 +18,9 @@ type tailSink struct {
 
 	folded *foldFollower // prints merged rows instead of records; nil without --fold; guarded by hold
 
-	hold    sync.Mutex // serializes output
-	printed int        // records printed; guarded by hold
+	hold    sync.Mutex    // serializes output
+	printed int           // records printed; guarded by hold
+	json    jsonFormatter // guarded by hold
 }
 
 // StoresNothing implements logack.Tail.
@@ -41,7 +42,7 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 			continue
 		}
 		if s.out.JSON {
-			s.out.Object(jsonRecordOf(r))
+			_, _ = s.out.W.Write(s.json.format(r))
 		} else {
 			s.out.Linef("%s", recordLine(r, s.pal))
 		}

@@ -58,7 +58,7 @@ func (f *MessageFormat) Line(m *zyre.Publication) []byte {
 	case f.out.JSON:
 		return JSONLine(JSONMessageOf(f.node, m))
 	default:
-		f.line = append(f.line, f.out.Quoted(m.Payload)...)
+		f.line = f.out.appendFrame(f.line, m.Payload)
 	}
 	f.line = append(f.line, f.after...)
 	return f.line

@@ -48,7 +48,7 @@ func TestMessageFormatAgreesWithTheGeneralEncoders(t *testing.T) {
 		for range 3000 {
 			changes[random.IntN(len(changes))]()
 			m.Payload = []byte(text())
-			want := fmt.Sprintf("%s MESSAGE %s %s %s\n", out.Clock(), NameWithID(m.Name, m.Peer), Escape(m.Topic), out.Quoted(m.Payload))
+			want := fmt.Sprintf("%s MESSAGE %s %s %s\n", out.Clock(), NameWithID(m.Name, m.Peer), Escape(m.Topic), out.appendFrame(nil, m.Payload))
 			if out.JSON {
 				want = string(JSONLine(JSONMessageOf(node, &m)))
 			}

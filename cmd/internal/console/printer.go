@@ -5,7 +5,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -130,16 +129,22 @@ func (p *Printer) Event(ev *zyre.Event) {
 	if ev.Kind == zyre.Enter {
 		who += p.IdentityOf(ev.Peer).Remark()
 	}
-	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, p.detail(ev))
+	line := fmt.Appendf(nil, "%s %-7s %s%s", p.Clock(), ev.Kind, who, detail(ev))
+	if ev.Kind == zyre.Whisper || ev.Kind == zyre.Shout {
+		for _, f := range ev.Frames {
+			line = p.appendFrame(append(line, ' '), f)
+		}
+	}
+	_, _ = p.W.Write(append(line, '\n')) // Flush reports the error.
 }
 
-// Quoted returns a message in quotes. A long one is abbreviated only on a terminal: elsewhere, the output may be its
-// only copy.
-func (p *Printer) Quoted(frame []byte) string {
+// appendFrame appends a message in quotes. A long one is abbreviated only on a terminal: elsewhere, the output may be
+// its only copy.
+func (p *Printer) appendFrame(dst, frame []byte) []byte {
 	if p.W.terminal {
-		return abbreviated(frame)
+		return append(dst, abbreviated(frame)...)
 	}
-	return strconv.Quote(string(frame))
+	return appendQuoted(dst, frame)
 }
 
 const clockLayout = "15:04:05.000"
@@ -147,8 +152,8 @@ const clockLayout = "15:04:05.000"
 // Clock returns the time of day for the start of a line.
 func (p *Printer) Clock() string { return p.Now().Format(clockLayout) }
 
-// detail returns the part of an event's line that follows the kind and the peer.
-func (p *Printer) detail(ev *zyre.Event) string {
+// detail returns the part of an event's line that follows the kind and the peer, and precedes the frames.
+func detail(ev *zyre.Event) string {
 	var b strings.Builder
 	if ev.Group != "" {
 		b.WriteString(" " + Escape(ev.Group))
@@ -163,10 +168,6 @@ func (p *Printer) detail(ev *zyre.Event) string {
 		b.WriteString(" " + ev.Reason)
 		if ev.Lost > 0 {
 			fmt.Fprintf(&b, ", %d of our messages may be lost", ev.Lost)
-		}
-	case zyre.Whisper, zyre.Shout:
-		for _, f := range ev.Frames {
-			b.WriteString(" " + p.Quoted(f))
 		}
 	}
 	return b.String()

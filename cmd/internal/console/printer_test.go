@@ -68,7 +68,7 @@ func TestLongMessagesAreAbbreviatedOnlyOnATerminal(t *testing.T) {
 		t.Errorf("in a file: %s", line)
 	}
 	terminal := Printer{W: &sharedBuffer{terminal: true}}
-	if got, want := terminal.Quoted([]byte(long)), `"`+long[:400]+`"… (1000 bytes)`; got != want {
+	if got, want := string(terminal.appendFrame(nil, []byte(long))), `"`+long[:400]+`"… (1000 bytes)`; got != want {
 		t.Errorf("on a terminal: %s", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -38,6 +39,37 @@ func abbreviated(frame []byte) string {
 		return strconv.Quote(string(frame))
 	}
 	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(usertext.Truncate(frame, most))), len(frame))
+}
+
+// appendQuoted appends the same bytes as strconv.Quote, which examines each character of plain text several times.
+func appendQuoted(dst, text []byte) []byte {
+	const digits = "0123456789abcdef"
+	dst = append(slices.Grow(dst, len(text)+len(`""`+"\n")), '"')
+	for {
+		n := 0
+		for n < len(text) && ' ' <= text[n] && text[n] <= '~' && text[n] != '"' && text[n] != '\\' {
+			n++
+		}
+		dst = append(dst, text[:n]...)
+		text = text[n:]
+		if len(text) == 0 {
+			return append(dst, '"')
+		}
+		r, size := utf8.DecodeRune(text)
+		switch {
+		case r == '"' || r == '\\':
+			dst = append(dst, '\\', text[0])
+		case r == utf8.RuneError && size == 1:
+			dst = append(dst, '\\', 'x', digits[text[0]>>4], digits[text[0]&15])
+		case strconv.IsPrint(r):
+			dst = append(dst, text[:size]...)
+		default:
+			var buffer [len(`'\U00000000'`)]byte
+			quoted := strconv.AppendQuoteRune(buffer[:0], r)
+			dst = append(dst, quoted[1:len(quoted)-1]...)
+		}
+		text = text[size:]
+	}
 }
 
 // FormatDuration formats a duration for display: 231 µs, 4.2 ms, 12 ms, 5.3 s.

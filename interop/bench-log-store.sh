@@ -96,17 +96,18 @@ if [[ ! -e $large ]]; then
 	done
 	for n in $(seq 200); do
 		echo "heartbeat $n of a quiet gadget"
-		sleep 0.05
+		sleep 0.5
 	done | "$zyre" log write --name quiet --wait 1m -
 	wait "${writers[@]}"
 	kill "$server"
 	wait "$server"
 fi
-printf '\n| log query, in %s | records | ms, best of 3 |\n|---|---|---|\n' "$("$zyre" log stats --db "$large" | sed -n 1p)"
+printf '\n| log query, in %s | records | ms, best of up to 3 |\n|---|---|---|\n' "$("$zyre" log stats --db "$large" | sed -n 1p)"
 while IFS= read -r search; do
 	eval "args=($search)"
 	best=
 	for _ in 1 2 3; do
+		((${best:-0} < 3000)) || break
 		began=$(now)
 		# shellcheck disable=SC2154 # eval sets args.
 		found=$("$zyre" log query --db "$large" --json --limit 100 "${args[@]}" 2>/dev/null | wc -l)
@@ -116,6 +117,7 @@ while IFS= read -r search; do
 	echo "| \`$search\` | $found | $best |"
 done <<'END'
 --limit 1
+--text gadget
 --text 'gadget 17'
 --text zeppelin
 --text 'zepp*'
@@ -129,5 +131,5 @@ done <<'END'
 --text status=1
 --text '"0 0 get"'
 --text 'info jun'
---not 'get' --not '1*' --not '0*' --not '2*' --not 'a*' --event text
+--not '1*' --not '0*' --not '2*' --not 'a*' --not 'c*' --event text
 END

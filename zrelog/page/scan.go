@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

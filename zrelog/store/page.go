@@ -66,7 +66,7 @@ func (e DamageError) Error() string {
 		count = "some records"
 	}
 	return fmt.Sprintf("%v: %s between %s and %s cannot be read, and were skipped", ErrCorrupt, count,
-		all.From.Format(time.RFC3339), all.To.Format(time.RFC3339))
+		all.From.Format(time.RFC3339), all.To.Add(time.Second-1).Format(time.RFC3339))
 }
 
 // Unwrap returns ErrCorrupt.

@@ -59,7 +59,7 @@ on loopback; ZYRE_INSECURE does not.`,
 	fs := cmd.Flags()
 	fs.StringVar(&c.keep, "keep", "", "delete records older than this `duration`, such as 12h or 30d (default: keep all)")
 	fs.StringVar(&c.maxSize, "max-size", defaultSize, "delete the oldest records when the database reaches this "+
-		"`size`, such as 500M or 20GB; \"none\" disables the limit")
+		"`size`, at least 1M, such as 20GB; \"none\" disables the limit")
 	fs.BoolVar(&c.sync, "sync", false, "sync each batch to disk, so that stored records also survive a power failure (SQLite only)")
 	addLogListen(cmd, &c.listen)
 	c.page.add(cmd)

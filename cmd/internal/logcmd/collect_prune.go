@@ -10,8 +10,14 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// pruneInterval is the longest time between pruning runs.
-const pruneInterval = time.Minute
+const (
+	// pruneInterval is the longest time between pruning runs.
+	pruneInterval = time.Minute
+	// A run enforces the age limit only after such a part of it, or after maxAgeInterval, because SQLite rewrites a whole
+	// block to remove a few records.
+	ageParts       = 100
+	maxAgeInterval = time.Hour
+)
 
 // prunedStore keeps a store within a size and an age limit. Append must not be called concurrently.
 type prunedStore struct {
@@ -57,8 +63,16 @@ func (s *prunedStore) Run(ctx context.Context, log *slog.Logger) {
 	}
 	every := time.NewTicker(pruneInterval)
 	defer every.Stop()
+	var aged time.Time // when age was last enforced
 	for {
-		n, err := s.Prune(ctx, store.Retention{Bytes: s.bytes, Keep: s.age, Now: time.Now()})
+		limits := store.Retention{Bytes: s.bytes, Now: time.Now()}
+		if aged.IsZero() || limits.Now.Sub(aged) >= min(s.age/ageParts, maxAgeInterval) {
+			limits.Keep = s.age
+		}
+		n, err := s.Prune(ctx, limits)
+		if err == nil && limits.Keep > 0 {
+			aged = limits.Now
+		}
 		switch {
 		case err != nil && ctx.Err() == nil:
 			log.Warn("cannot delete old records", "err", err)

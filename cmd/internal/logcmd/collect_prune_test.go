@@ -16,12 +16,15 @@ import (
 // pruneCounter is a store that only counts the calls of Prune.
 type pruneCounter struct {
 	store.Store
-	calls atomic.Int64
+	calls, byAge atomic.Int64
 }
 
 func (*pruneCounter) Append(context.Context, []zrelog.Record) error { return nil }
 
-func (c *pruneCounter) Prune(context.Context, store.Retention) (int64, error) {
+func (c *pruneCounter) Prune(_ context.Context, r store.Retention) (int64, error) {
+	if r.Keep > 0 {
+		c.byAge.Add(1)
+	}
 	c.calls.Add(1)
 	return 0, nil
 }
@@ -45,4 +48,17 @@ func TestALogIsPrunedAsItGrows(t *testing.T) {
 			t.Errorf("pruned %d times, want once more after a quiet minute", n)
 		}
 	})
+}
+
+func TestALongAgeLimitIsEnforcedLessOften(t *testing.T) {
+	for age, want := range map[time.Duration]int64{time.Hour: 181, 50 * time.Hour: 7, 720 * time.Hour: 4} {
+		synctest.Test(t, func(t *testing.T) {
+			var counter pruneCounter
+			go newPrunedStore(&counter, 0, age).Run(t.Context(), slog.New(slog.DiscardHandler))
+			<-time.After(3*time.Hour + time.Second)
+			if n := counter.byAge.Load(); n != want {
+				t.Errorf("with --keep %v, pruned %d times in three hours, want %d", age, n, want)
+			}
+		})
+	}
 }

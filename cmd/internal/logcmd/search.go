@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

@@ -56,8 +56,11 @@ var unspaced = []*unicode.RangeTable{
 // IsUnspaced reports whether r belongs to a script that is split into bigrams.
 func IsUnspaced(r rune) bool {
 	const longVowel = 'ー' // used in both Hiragana and Katakana
-	return r >= 0xE00 && (r == longVowel || unicode.In(r, unspaced...))
+	return r >= 0xE00 && (isCommonHan(r) || r == longVowel || unicode.In(r, unspaced...))
 }
+
+// isCommonHan reports whether r is in the main block of Chinese characters, for which the tables are slow.
+func isCommonHan(r rune) bool { return 0x4E00 <= r && r <= 0x9FFF }
 
 // Next appends the first word of text to dst, and returns the rest of text.
 func Next(dst []byte, text string) (word []byte, rest string) {
@@ -97,6 +100,9 @@ func lowerLetter(s string) (r rune, size int) {
 		return 0, 1
 	}
 	r, size = utf8.DecodeRuneInString(s)
+	if isCommonHan(r) {
+		return r, size
+	}
 	if !IsPart(r) {
 		return 0, size
 	}

@@ -31,6 +31,9 @@ func Fold(text string) string {
 	decomposed := make([]byte, maxGrowth*len(text)+spareBytes)
 	n, _, _ := norm.NFKD.Transform(decomposed, []byte(text), true) // the only error is a full buffer
 	text = strings.Map(func(r rune) rune {
+		if isCommonHan := 0x4E00 <= r && r <= 0x9FFF; isCommonHan { // The tables are slow for them.
+			return r
+		}
 		if isOptional(r) {
 			return -1
 		}

@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

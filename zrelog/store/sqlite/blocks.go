@@ -69,10 +69,7 @@ func (w *writer) addRecords(ctx context.Context, ids *counter, records []*block.
 	if err != nil {
 		return err
 	}
-	for _, r := range records {
-		size += r.Size()
-	}
-	if size < block.Size && count < maxOpen {
+	if size+block.SizeOf(records) < block.Size && count < maxOpen {
 		return w.insertBlocks(ctx, ids, block.Open(records))
 	}
 	return w.sealOpen(ctx, ids, kind, records)

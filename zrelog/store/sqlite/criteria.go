@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
@@ -29,6 +29,8 @@ type criteria struct {
 	terms  []store.Term // the words of search for the full-text index of version 3
 	// isWanted, unless it is nil, is a further test. It is called concurrently.
 	isWanted func(*block.Record) bool
+	// isPending, unless it is nil, reports whether a block's records of a node can still change the result.
+	isPending func(node int64, in *block.Block) bool
 	// broken, unless it is nil, collects the blocks whose pages SQLite has rejected. They are not read again, because a
 	// transaction that tries can no longer write.
 	broken map[int64]bool

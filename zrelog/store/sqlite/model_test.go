@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -258,7 +258,7 @@ func (m *model) filter() store.Filter {
 		case 5:
 			f.Events = []zrelog.Event{zrelog.Event(m.rng.IntN(12)), zrelog.Event(m.rng.IntN(5))}
 		case 6:
-			f.Level = zrelog.Level(1 + m.rng.IntN(3))
+			f.Level = pick(m.rng, zrelog.Error, zrelog.Warning, zrelog.Info, zrelog.Info)
 		case 7:
 			f.Not = append(f.Not, m.search())
 		default:

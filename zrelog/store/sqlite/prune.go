@@ -71,7 +71,9 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 	if err != nil || records == 0 {
 		return 0, err
 	}
-	return s.remove(ctx, removal{criteria: everything(), quotas: tables.Excess(held, records, size, most)})
+	// Removing a few records costs as many writes as removing their whole block, so it leaves some room.
+	target := most - min(most/100, block.Size/4)
+	return s.remove(ctx, removal{criteria: everything(), quotas: tables.Excess(held, records, size, target)})
 }
 
 // sealAll seals all open blocks.

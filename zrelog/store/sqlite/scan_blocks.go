@@ -135,7 +135,9 @@ func (s *blockSource) mayMatch() bool {
 			return false
 		}
 	}
-	return block.MayHaveShape(s.summaries[0], s.c.acceptsShape)
+	return block.MayHaveShape(s.summaries[0], func(shape *block.Shape) bool {
+		return s.c.acceptsShape(shape) && (s.c.isPending == nil || s.c.isPending(shape.Node, &s.next.Block))
+	})
 }
 
 func (s *blockSource) read(ctx context.Context) (*part, error) {

@@ -3,11 +3,10 @@ package sqlite
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
@@ -40,41 +39,51 @@ type presences struct {
 
 func (presences) When(place store.Cursor) time.Time { return timeOf(place.At) }
 
-// Last searches backward, for fewer nodes in each round.
 func (p presences) Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
-	c := everything()
-	c.after = c.before(p.last)
+	latest := map[zre.ID]*store.Entry{}
+	keepLatest := func(e *store.Entry) {
+		if old := latest[e.Node]; old == nil || old.Place.Compare(e.Place) < 0 {
+			latest[e.Node] = e
+		}
+	}
+	entries, err := p.lastInBlocks(ctx, nodes)
+	for i := range entries {
+		keepLatest(&entries[i])
+	}
+	if err == nil {
+		isSignOfLife := fmt.Sprintf("(SELECT %s FROM %s l WHERE l.key = words.rowid)", tables.IsSignOfLife, p.rows)
+		err = p.readRows(ctx, p.latestRows(tagNode, "", isSignOfLife, 1), nodes, keepLatest)
+	}
+	for _, e := range latest {
+		see(e)
+	}
+	return err
+}
+
+func (p presences) lastInBlocks(ctx context.Context, nodes []int64) ([]store.Entry, error) {
+	if !p.hasBlocks || len(nodes) == 0 {
+		return nil, nil
+	}
 	runs, err := p.runsOf(ctx, nodes)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	c := everything()
+	c.after = c.before(p.last)
+	c.reporters = onlyNodes(setOf(nodes))
 	c.isWanted = func(r *block.Record) bool {
 		return !goodbye.IsBackdated(&zrelog.Record{Event: r.Event, Time: r.Time, Run: runs[r.Source]})
 	}
-	var latest []*hit
-	for left, more := setOf(nodes), true; more && len(left) > 0; {
-		c.reporters = onlyNodes(left)
-		if err := p.limitToLifetimes(ctx, &c); err != nil {
-			return err
-		}
-		result, err := p.find(ctx, c, max(4*len(left), store.DefaultLimit), 0)
-		if err != nil {
-			return err
-		}
-		for _, h := range result.hits {
-			if left[h.Node] {
-				latest = append(latest, h)
-				delete(left, h.Node)
-			}
-		}
-		c.after = result.next()
-		more = result.more
+	const selectLifetimes = "SELECT min(coalesce(first_filed, 0)), max(alive_filed) FROM nodes WHERE id IN (SELECT value FROM json_each(?))"
+	if err := p.QueryRowContext(ctx, selectLifetimes, jsonList(nodes)).Scan(&c.since, &c.until); err != nil {
+		return nil, err
 	}
-	entries, err := p.entries(ctx, latest)
-	for i := range entries {
-		see(&entries[i])
+	blocks := view{p.reader, layout{hasBlocks: true}}
+	hits, err := blocks.findLatestOfEach(ctx, c)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	return p.entries(ctx, hits)
 }
 
 // runsOf returns the starts of the runs of nodes, by source.
@@ -89,23 +98,21 @@ func (p presences) runsOf(ctx context.Context, nodes []int64) (map[int64]int64, 
 	})
 }
 
-// limitToLifetimes skips the times in which none of the reporters of c has a sign of life.
-func (p presences) limitToLifetimes(ctx context.Context, c *criteria) error {
-	if !p.hasBlocks { // Those of version 3 may be out of date.
-		return nil
-	}
-	return p.QueryRowContext(ctx, "SELECT min(coalesce(first_filed, 0)), max(alive_filed) FROM nodes WHERE id IN (SELECT value FROM json_each(?))",
-		jsonList(slices.Collect(maps.Keys(c.reporters.Any)))).Scan(&c.since, &c.until)
-}
-
 func (p presences) About(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
 	const reports = "peer = j.value AND event IN (3,4) AND at <= $2"
 	inFacts := fmt.Sprintf("json_each($1) j CROSS JOIN facts r INDEXED BY facts_peer ON %s AND at >= "+
 		"coalesce((SELECT at FROM facts INDEXED BY facts_peer WHERE %[1]s ORDER BY at DESC LIMIT 1 OFFSET %d), 0)", reports, tables.LatestReports-1)
-	inRows := fmt.Sprintf(`json_each($1) j CROSS JOIN %s r ON r.key IN (SELECT rowid FROM words `+
-		`WHERE words MATCH '"%s' || j.value || '" AND ("%s%d" OR "%[3]s%[5]d")' AND rowid <= $2 ORDER BY rowid DESC LIMIT %d)`,
-		p.rows, tagPeer, tagEvent, zrelog.Enter, zrelog.Exit, tables.LatestReports)
-	return p.read(ctx, inFacts, inRows, nodes, see)
+	if err := p.readFacts(ctx, inFacts, nodes, see); err != nil {
+		return err
+	}
+	events := fmt.Sprintf(` AND ("%s%d" OR "%[1]s%[3]d")`, tagEvent, zrelog.Enter, zrelog.Exit)
+	return p.readRows(ctx, p.latestRows(tagPeer, events, "true", tables.LatestReports), nodes, see)
+}
+
+// latestRows returns the SQL that selects the last rows with each node's tag that also match more, and meet a condition.
+func (p presences) latestRows(tag, more, condition string, limit int) string {
+	return fmt.Sprintf(`json_each($1) j CROSS JOIN %s r ON r.key IN (SELECT rowid FROM words `+
+		`WHERE words MATCH '"%s' || j.value || '"%s' AND rowid <= $2 AND %s ORDER BY rowid DESC LIMIT %d)`, p.rows, tag, more, condition, limit)
 }
 
 func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
@@ -119,28 +126,38 @@ func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.E
 	// SQLite uses a partial index only for a query that repeats its condition exactly.
 	inRows := "(SELECT max(key) AS key FROM " + p.rows + " INDEXED BY presences WHERE event IN (1,2,3,4,7,8,9,12) AND event <> 12 AND " +
 		pairs + " AND key <= $2 GROUP BY node, peer, grp, event) latest CROSS JOIN " + p.rows + " r ON r.key = latest.key"
-	return p.read(ctx, inFacts, inRows, nodes, see)
+	if err := p.readFacts(ctx, inFacts, nodes, see); err != nil {
+		return err
+	}
+	return p.readRows(ctx, inRows, nodes, see)
 }
 
-// read reads the records r that inFacts selects, and those that inRows selects from the rows of version 3. Their
-// arguments are the nodes, and the last time or key.
-func (p presences) read(ctx context.Context, inFacts, inRows string, nodes []int64, see func(*store.Entry)) (err error) {
+// readFacts reads the facts r that from selects. Its arguments are the nodes and the last time.
+func (p presences) readFacts(ctx context.Context, from string, nodes []int64, see func(*store.Entry)) error {
+	if !p.hasBlocks || len(nodes) == 0 {
+		return nil
+	}
+	columns := fmt.Sprintf(`SELECT r.at, r.number, r.time, r.received, 0, r.flags, 0, r.event, '', `+
+		`iif(r.is_goodbye, '{%q:%q}', NULL), n.uuid, '', s.run, p.uuid, g.name FROM `, zrelog.AttrReason, goodbye.Reason)
+	return p.read(ctx, columns+from, []any{jsonList(nodes), p.last}, see)
+}
+
+// readRows is like readFacts for the rows of version 3, with the last key instead of the time.
+func (p presences) readRows(ctx context.Context, from string, nodes []int64, see func(*store.Entry)) error {
+	if p.rows == "" || len(nodes) == 0 {
+		return nil
+	}
+	columns := fmt.Sprintf("SELECT r.key / %d, r.key %% %[1]d, %sFROM ", slots, tables.PresenceColumns)
+	return p.read(ctx, columns+from, []any{jsonList(nodes), p.last*slots + slots - 1}, see)
+}
+
+func (p presences) read(ctx context.Context, query string, args []any, see func(*store.Entry)) error {
 	const joins = " CROSS JOIN sources s ON s.id = r.source CROSS JOIN nodes n ON n.id = r.node " +
 		"LEFT JOIN nodes p ON p.id = r.peer LEFT JOIN groups g ON g.id = r.grp"
-	scanEntry := func(row tables.Row) error {
+	return p.Each(ctx, query+joins, args, func(row tables.Row) error {
 		var e store.Entry
 		err := tables.ScanEntry(p, row, &e, &e.Place.At, &e.Place.Seq)
 		see(&e)
 		return err
-	}
-	if p.hasBlocks && len(nodes) > 0 {
-		columns := fmt.Sprintf(`SELECT r.at, r.number, r.time, r.received, 0, r.flags, 0, r.event, '', `+
-			`iif(r.is_goodbye, '{%q:%q}', NULL), n.uuid, '', s.run, p.uuid, g.name FROM `, zrelog.AttrReason, goodbye.Reason)
-		err = p.Each(ctx, columns+inFacts+joins, []any{jsonList(nodes), p.last}, scanEntry)
-	}
-	if err == nil && p.rows != "" && len(nodes) > 0 {
-		columns := fmt.Sprintf("SELECT r.key / %d, r.key %% %[1]d, %sFROM ", slots, tables.PresenceColumns)
-		err = p.Each(ctx, columns+inRows+joins, []any{jsonList(nodes), p.last*slots + slots - 1}, scanEntry)
-	}
-	return err
+	})
 }

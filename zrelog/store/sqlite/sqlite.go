@@ -24,7 +24,7 @@ const (
 	// lockTimeout is how long a statement waits for other programs.
 	lockTimeout = 5 * time.Second
 	// writerCache and readerCache are the cache sizes of a connection, in KiB.
-	writerCache = 16 << 10
+	writerCache = 8 << 10
 	readerCache = 4 << 10
 	// walPages is the size of the write-ahead log, in 4 KiB pages, that triggers a checkpoint.
 	walPages = 4000
@@ -224,7 +224,7 @@ func (s *Store) wrapError(err error) error {
 		return store.ErrClosed
 	}
 	if sqlitefile.Code(err) == sqlitefile.Corrupt {
-		return fmt.Errorf("%w (%w): restore it from a backup, or salvage it with sqlite3 %s .recover", store.ErrCorrupt, err, s.path)
+		return fmt.Errorf("%w (%w): move %s away to start a new log, and salvage its records with \"zyre log export\"", store.ErrCorrupt, err, s.path)
 	}
 	if meaning := errorsByCode[sqlitefile.Code(err)]; meaning != nil {
 		return fmt.Errorf("%w (%w)", meaning, err)

@@ -47,8 +47,11 @@ func (v view) readExtent(ctx context.Context, st *store.Stats) (err error) {
 		if err != nil {
 			return err
 		}
-		if len(result.hits) > 0 {
+		switch {
+		case len(result.hits) > 0:
 			*end = time.Unix(0, result.hits[0].Filed()).UTC()
+		case len(result.damaged) > 0:
+			*end = timeOf(result.damaged[0].Oldest)
 		}
 	}
 	return nil

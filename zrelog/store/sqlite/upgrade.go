@@ -18,7 +18,7 @@ const (
 )
 
 // upgradeBackoff is the delay after a step has failed, as on a full disk.
-var upgradeBackoff = backoff.Policy{First: time.Second, Max: time.Minute}
+var upgradeBackoff = backoff.Policy{First: 5 * time.Second, Max: 10 * time.Minute}
 
 // startUpgrade upgrades the log to version 4 in the background, unless that is done, or a collector of version 3 may be
 // using it.
@@ -63,16 +63,16 @@ func (s *Store) begin(ctx context.Context) error {
 }
 
 func (s *Store) upgrade(ctx context.Context) {
-	s.opt.Logger.Info("upgrading the log in the background", "file", s.path)
+	s.opt.Logger.Warn("upgrading the log in the background, to a format that zyre 0.9.0 cannot open", "file", s.path)
 	for retry := upgradeBackoff.First; ; retry = upgradeBackoff.Next(retry) {
 		err := s.upgradeInSteps(ctx)
 		s.isShrinking.Store(false)
 		if err == nil {
-			s.opt.Logger.Info("the log is upgraded", "file", s.path)
+			s.opt.Logger.Warn("the log is upgraded", "file", s.path)
 			return
 		}
-		if ctx.Err() == nil && retry == upgradeBackoff.First {
-			s.opt.Logger.Warn("cannot upgrade the log yet; it stays usable, and the upgrade is retried", "err", err)
+		if ctx.Err() == nil {
+			s.opt.Logger.Warn("cannot finish the upgrade of the log, which stays usable", "err", err, "retry", retry)
 		}
 		if clock.Sleep(ctx, retry) != nil {
 			return

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"modernc.org/sqlite"
 
@@ -84,6 +85,7 @@ func TestAnUpgradeNeedsNoSpaceAndKeepsEveryPlace(t *testing.T) {
 	s := check.Must(Open(t.Context(), path, Options{Existing: true, Logger: slog.New(slog.DiscardHandler)}))
 	want := Entries(t, s)
 	check.Equal(t, "the place of a record that was shifted", want[1099].Place, store.Cursor{At: records[0].Time/1000 + 1, Seq: 75})
+	check.Equal(t, "lines of a common level", len(check.Must(s.Query(t.Context(), store.Filter{Level: zrelog.Info})).Entries), store.DefaultLimit)
 	s.Bound(t, 1)
 	if err := s.upgradeInSteps(t.Context()); err == nil {
 		t.Fatal("the upgrade has begun without any free page")
@@ -104,6 +106,26 @@ func TestAnUpgradeNeedsNoSpaceAndKeepsEveryPlace(t *testing.T) {
 	if now := check.Must(os.Stat(path)).Size(); now > size/2 {
 		t.Errorf("the file has %d bytes, and had %d", now, size)
 	}
+}
+
+func TestVersion3HasOnlyItsOwnRuleForFiling(t *testing.T) {
+	t.Parallel()
+	late := numbered(0, 1)
+	late[0].Time -= int64(50 * time.Hour)
+	late[0].Filing = zrelog.FileByTime
+	s := check.Must(Open(t.Context(), CreateVersion3(t, late), Options{ReadOnly: true}))
+	defer s.Close()
+	found := check.Must(s.Query(t.Context(), store.Filter{Since: modelStart})).Entries
+	check.Equal(t, "the filing time", store.Filed(&found[0].Record), late[0].Received)
+}
+
+func TestNothingIsPrunedBySizeWhenAnUpgradeStarts(t *testing.T) {
+	t.Parallel()
+	path := CreateVersion3(t, numbered(0, 3000))
+	limit := store.Retention{Bytes: check.Must(os.Stat(path)).Size() / 2}
+	s := check.Must(Open(t.Context(), path, Options{Logger: slog.New(slog.DiscardHandler)}))
+	defer s.Close()
+	check.Equal(t, "removed", check.Must(s.Prune(t.Context(), limit)), 0)
 }
 
 func TestAnUpgradeKeepsARowWithDamagedAttributes(t *testing.T) {

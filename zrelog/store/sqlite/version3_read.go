@@ -44,7 +44,7 @@ const rowColumns = "SELECT r.key, r.source, r.node, r.peer, r.grp, r.level, r.ev
 func scanRow(rows *sql.Rows) (r block.Record, err error) {
 	var key, filed, level, event, flags int64
 	var text string
-	var attrs sql.RawBytes
+	var attrs []byte // RawBytes would lock rows while a scan reads a block, and deadlock if it is canceled.
 	err = rows.Scan(&key, &r.Source, &r.Node, &r.Peer, &r.Group, &level, &event, &r.Time, &r.Received, &filed, &r.Seq, &flags, &text, &attrs)
 	r.Place = store.Cursor{At: key / slots, Seq: key % slots}
 	r.Level = zrelog.Level(level)

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,7 +19,7 @@ func (w *writer) appendRows(ctx context.Context, records []zrelog.Record) error 
 		records[i].Filing = zrelog.FileByClock // The format has no other rule.
 	}
 	// The full-text index needs ascending keys.
-	slices.SortStableFunc(records, func(a, b zrelog.Record) int { return int(micros(&a) - micros(&b)) })
+	slices.SortStableFunc(records, func(a, b zrelog.Record) int { return cmp.Compare(micros(&a), micros(&b)) })
 	tally := tables.NewTally()
 	key := int64(0)
 	for i := range records {
@@ -72,7 +73,7 @@ func (w *writer) insertRow(ctx context.Context, key int64, r *zrelog.Record, c *
 	return w.exec(ctx, "INSERT INTO words(rowid, w) VALUES(?,?)", key, string(words))
 }
 
-// removeRows deletes rows. During an upgrade, their words stay until the whole index is removed.
+// removeRows deletes rows and their words.
 func (w *writer) removeRows(ctx context.Context, rows []*block.Record) error {
 	// mergePages is how many pages of the full-text index a step may merge, which frees those of removed words.
 	const mergePages = 200
@@ -84,7 +85,7 @@ func (w *writer) removeRows(ctx context.Context, rows []*block.Record) error {
 		keys[i] = r.Place.At*slots + r.Place.Seq
 	}
 	err := w.exec(ctx, "DELETE FROM "+w.layout.rows+" WHERE key IN (SELECT value FROM json_each(?))", jsonList(keys))
-	if err != nil || w.layout.hasBlocks {
+	if err != nil {
 		return err
 	}
 	if err := w.exec(ctx, "DELETE FROM words WHERE rowid IN (SELECT value FROM json_each(?))", jsonList(keys)); err != nil {

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/klauspost/compress/flate"
 )
@@ -37,11 +38,7 @@ const (
 
 // Open returns an open block with at least one record.
 func Open(records []*Record) Block {
-	size := 0
-	for _, r := range records {
-		size += r.Size()
-	}
-	data := appendJSON(make([]byte, 0, size), records)
+	data := appendJSON(nil, records)
 	return withData(records, len(data), data)
 }
 
@@ -91,7 +88,7 @@ func (d *Decoder) Decode(b *Block) (records []Record, isIntact bool) {
 		}
 		json = d.json
 	}
-	d.records, isIntact = parseJSON(d.records[:0], json)
+	d.records, isIntact = parseJSON(slices.Grow(d.records[:0], bytes.Count(json, []byte{'\n'})+1), json)
 	return d.records, isIntact
 }
 

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -111,6 +111,21 @@ func mayMatch(summaries [][]byte, search logsearch.Search) bool {
 	return !slices.ContainsFunc(NeedsOf(search), func(n Need) bool { return !n.IsMetBy(summaries[n.Summary]) })
 }
 
+func TestADecoderAndTheShapesAreNotConfusedByRepeats(t *testing.T) {
+	var d Decoder
+	for _, count := range []int64{50, 20, 90} {
+		var records []*Record
+		for n := range count {
+			records = append(records, line(n, 1, 0, "text"))
+			records[n].Level = zrelog.Level(n % 2)
+		}
+		b := Seal(records)[0]
+		decoded, _ := d.Decode(&b)
+		check.Equal(t, "records", int64(len(decoded)), count)
+		check.Equal(t, "the size of two shapes", len(b.Summaries[ShapesSummary]), 2*6+crc32.Size)
+	}
+}
+
 func TestEveryChangedByteIsNoticed(t *testing.T) {
 	b := Seal([]*Record{line(0, 1, 0, strings.Repeat("word ", 50))})[0]
 	shapes := b.Summaries[ShapesSummary]
@@ -174,6 +189,9 @@ func TestALargeFilterIsSelective(t *testing.T) {
 func FuzzSearch(f *testing.F) {
 	f.Add(`"Größe 10.0.0.7",{"a":{"b c":[1.0,"x\\ny",{}]}}`, `a.b=1 "b c" y 10.0.0.7 gross*`)
 	f.Add(`"x",{"a":[[}`, `a=`)
+	f.Add(`"ユーザー=bob",{"用户名":"alice"}`, `用户名=alice ユーザー=bob`)
+	f.Add(`"",{"`+strings.Repeat("k", 200)+`":1}`, strings.Repeat("k", 200)+"=1")
+	f.Add(`"",{"one 1 2":{"a":0,"3":["x","4 y"]}}`, `"one 1 2 3 4 y"`)
 	f.Fuzz(func(t *testing.T, content, text string) {
 		if len(content)+len(text) > 1000 {
 			return

@@ -2,6 +2,7 @@ package block
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -30,7 +31,7 @@ func appendJSON(dst []byte, records []*Record) []byte {
 	var last head
 	var lastText []byte
 	var number int64
-	dst = append(dst, '[')
+	dst = append(slices.Grow(dst, SizeOf(records)), '[')
 	for i, r := range records {
 		dst = append(dst, '[')
 		if h := headOf(r, i); h != last || i == 0 {

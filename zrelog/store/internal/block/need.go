@@ -3,7 +3,7 @@ package block
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 )
 
 // A Need is what one filter of a block must contain for a search to find anything.

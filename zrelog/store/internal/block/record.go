@@ -91,3 +91,11 @@ func (r *Record) Size() int {
 	const numbers = 56
 	return numbers + len(r.Content)
 }
+
+// SizeOf returns the sum of the records' sizes.
+func SizeOf(records []*Record) (size int) {
+	for _, r := range records {
+		size += r.Size()
+	}
+	return size
+}

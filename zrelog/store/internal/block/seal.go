@@ -72,10 +72,7 @@ func (s *sealer) seal(records []*Record) Block {
 
 // splitBySize splits records into equal parts.
 func splitBySize(records []*Record) (parts [][]*Record) {
-	left := 0
-	for _, r := range records {
-		left += r.Size()
-	}
+	left := SizeOf(records)
 	for n := (left + Size/2) / Size; n > 1 && len(records) > 1; n-- {
 		end, size := 0, 0
 		for ; size < left/n && end < len(records)-1; end++ {

@@ -3,7 +3,7 @@ package block
 import (
 	"math/rand/v2"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 )
 
 // A wordSet collects the entries of a block's filters. It finds duplicates with a hash table of its own, because it
@@ -25,7 +25,7 @@ func (s *wordSet) filtersOf(records []*Record) (all [][]byte) {
 	s.rebuild(1 << 15)
 	for _, r := range records {
 		s.fields.Set(r.Content)
-		for field := range s.fields.All() {
+		for field := range s.fields.Texts() {
 			s.addField(field)
 		}
 	}

@@ -3,7 +3,7 @@ package block
 import (
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 )
 
 // A block's filters have an entry for each of these, in the fields of package logsearch:

@@ -14,6 +14,7 @@ type Fields struct {
 	folded []byte  // all fields
 	list   []field // their positions in folded
 	path   []byte  // the folded keys that lead to the current value, as in ".request.id."
+	kept   int     // how much of path the last field has too
 	folder folder
 	// isPlain is true if the content has no escape sequences, and was folded as a whole, which is faster.
 	isPlain bool
@@ -21,8 +22,8 @@ type Fields struct {
 	lower, unquoted, unescaped []byte // scratch
 }
 
-// A field consists of its path, from start, and its value.
-type field struct{ start, value, end int }
+// A field consists of its path, from start, and its value. The path differs from that of the previous field from fresh on.
+type field struct{ start, fresh, value, end int }
 
 // Set replaces the fields with those of a record. content is its text as a JSON string, followed by a comma and the
 // result of store.AppendAttrs if it has attributes.
@@ -30,6 +31,7 @@ func (f *Fields) Set(content []byte) {
 	f.folded = f.folded[:0]
 	f.list = f.list[:0]
 	f.path = append(f.path[:0], '.')
+	f.kept = 0
 	f.isPlain = bytes.IndexByte(content, '\\') < 0
 	if f.isPlain {
 		f.lower, f.isPlain = appendLower(f.lower[:0], content)
@@ -42,16 +44,29 @@ func (f *Fields) Set(content []byte) {
 	}
 }
 
-// All iterates over the folded fields, each with the keys that lead to it. Their words consist of the bytes for which
-// IsWordByte is true.
-func (f *Fields) All() iter.Seq[[]byte] {
+// Texts iterates over parts of the folded fields that contain all their words, and every sequence of up to three. It
+// omits most of the keys that a field shares with the previous one. A word consists of the bytes for which IsWordByte is
+// true.
+func (f *Fields) Texts() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, each := range f.list {
-			if !yield(f.folded[each.start:each.end]) {
+			shared := withoutLastWord(withoutLastWord(f.folded[each.start:each.fresh]))
+			if !yield(f.folded[each.start+len(shared) : each.end]) {
 				return
 			}
 		}
 	}
+}
+
+func withoutLastWord(text []byte) []byte {
+	end := len(text)
+	for end > 0 && !IsWordByte(text[end-1]) {
+		end--
+	}
+	for end > 0 && IsWordByte(text[end-1]) {
+		end--
+	}
+	return text[:end]
 }
 
 // addValue adds the fields of the value that json starts with, and returns what follows it.
@@ -108,6 +123,7 @@ func (f *Fields) addPair(json []byte) (rest []byte) {
 	f.path = append(f.appendFolded(f.path, key), '.')
 	rest = f.addValue(rest[1:])
 	f.path = f.path[:outer]
+	f.kept = min(f.kept, outer)
 	return rest
 }
 
@@ -128,7 +144,9 @@ func (f *Fields) addString(json []byte) (rest []byte) {
 	return rest
 }
 
-func (f *Fields) hasEscapes(quoted []byte) bool { return !f.isPlain && bytes.IndexByte(quoted, '\\') >= 0 }
+func (f *Fields) hasEscapes(quoted []byte) bool {
+	return !f.isPlain && bytes.IndexByte(quoted, '\\') >= 0
+}
 
 func (f *Fields) appendFolded(dst, text []byte) []byte {
 	if f.isPlain {
@@ -140,5 +158,6 @@ func (f *Fields) appendFolded(dst, text []byte) []byte {
 func (f *Fields) add(value []byte) {
 	start := len(f.folded)
 	f.folded = f.appendFolded(append(f.folded, f.path...), value)
-	f.list = append(f.list, field{start, start + len(f.path), len(f.folded)})
+	f.list = append(f.list, field{start, start + f.kept, start + len(f.path), len(f.folded)})
+	f.kept = len(f.path)
 }

@@ -124,7 +124,7 @@ func (s Search) MatchesContent(scratch *Fields, content []byte) bool {
 func (s Search) Phrases() (all [][]Term) {
 	for _, c := range s.wanted {
 		all = append(all, c.phrase)
-		for _, word := range wordsOf(string(c.key)) {
+		for word := range bytes.FieldsFuncSeq(c.key, func(r rune) bool { return r < utf8.RuneSelf && !IsWordByte(byte(r)) }) {
 			all = append(all, []Term{{Word: word}})
 		}
 	}

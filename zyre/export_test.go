@@ -5,5 +5,5 @@ package zyre
 func PauseNextCaller(n *Node) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.mu.deferred.pause = new(Subscription).pause
+	n.mu.deferred.pause = pauseForReader
 }

@@ -111,8 +111,8 @@ func (t *topicDriver) publish(ctx context.Context, to hooks.Selection, name stri
 		if next.flush {
 			t.flushNow()
 		}
-		if next.lagging != nil {
-			next.lagging.pause()
+		if next.pause {
+			pauseForReader()
 		}
 		if next.room == nil {
 			return err
@@ -155,9 +155,9 @@ func (t *topicDriver) checkOwn(ctx context.Context, name string) error {
 
 // afterPublish is what the caller of tryPublish has to do without the lock.
 type afterPublish struct {
-	flush   bool            // send the message; never set for a retained value
-	lagging *Subscription   // a local one that is falling behind
-	room    <-chan struct{} // if a receiver has no room: closed when another attempt is worthwhile
+	flush bool            // send the message; never set for a retained value
+	pause bool            // a local reader lags
+	room  <-chan struct{} // if a receiver has no room: closed when another attempt is worthwhile
 
 	refused *topic.Route // set with room; it is in topicDriver.refused until awaitRoom returns
 }
@@ -189,7 +189,7 @@ func (t *topicDriver) tryPublish(m *topic.Message, to hooks.Selection, policy *a
 	}
 	switch {
 	case err == nil && len(route.Local) > 0:
-		next.lagging = t.deliverLocally(route, m, policy)
+		next.pause = t.deliverLocally(route, m, policy)
 	case err != nil && errors.Is(err, ErrSlowPeer):
 		next.room = t.progress.Next()
 		next.refused = route
@@ -198,9 +198,8 @@ func (t *topicDriver) tryPublish(m *topic.Message, to hooks.Selection, policy *a
 	return next, err
 }
 
-// deliverLocally queues m for this node's own subscriptions, and returns one that needs a pause, or nil. The
-// caller must hold mu.
-func (t *topicDriver) deliverLocally(route *topic.Route, m *topic.Message, policy *access.Policy) (lagging *Subscription) {
+// deliverLocally queues m for this node's own subscriptions. The caller must hold mu.
+func (t *topicDriver) deliverLocally(route *topic.Route, m *topic.Message, policy *access.Policy) (needsPause bool) {
 	run, isShared := m.Copy()
 	from := origin{
 		topic:      route.Topic,
@@ -215,9 +214,9 @@ func (t *topicDriver) deliverLocally(route *topic.Route, m *topic.Message, polic
 		t.ownOrigin = new(from)
 	}
 	for _, s := range route.Local {
-		if _, lags := s.(*Subscription).push(run, t.ownOrigin); lags {
-			lagging = s.(*Subscription)
+		if _, lags := s.(*Subscription).push(run, t.ownOrigin, false); lags {
+			needsPause = true
 		}
 	}
-	return lagging
+	return needsPause
 }

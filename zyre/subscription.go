@@ -99,8 +99,11 @@ type origin struct {
 // Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
 // it is full, the oldest message is dropped and counted in [Publication.Dropped]. A full queue does not
 // block publishers or other subscriptions. However, the node slows down a large burst of messages so
-// that a fast reader can catch up: one that takes about 250,000 messages or 250 MB a second. With the default
-// limits, a reader that has stopped causes a delay of about 50 ms.
+// that a fast reader can catch up. With the default limits, the delay is about 50 ms.
+//
+// If a node receives nothing else, it slows down its peers for as long as their burst lasts, provided that the
+// reader takes about 250,000 messages or 250 MB a second. Such a node has one subscription, sets Config.Discard,
+// and uses neither services nor [Node.Handle].
 //
 // Topic messages never appear in [Node.Recv] or [Node.Events]. A program that uses only topics does
 // not have to call those methods, but should set Config.Discard, so that whispers and shouts from
@@ -179,7 +182,7 @@ func (t *topicDriver) add(s *Subscription, filter string) error {
 	t.engine.OwnValues(filter, s, func(m *topic.Message) {
 		run, isShared := m.Copy()
 		// Without a policy, the reader checks whether this node may still publish the value.
-		s.push(run, &origin{topic: m.Topic, peer: t.n.id, name: t.n.name, key: t.ownKey, isShared: isShared, isRetained: true})
+		s.push(run, &origin{topic: m.Topic, peer: t.n.id, name: t.n.name, key: t.ownKey, isShared: isShared, isRetained: true}, false)
 	})
 	t.progress.Broadcast()
 	return nil
@@ -369,22 +372,27 @@ func (s *Subscription) wakeReader() {
 	}
 }
 
-// push queues messages. It reports whether a reader was sleeping, and whether the caller should call
-// pause once it holds no lock.
-func (s *Subscription) push(run topic.Run, from *origin) (isAwaited, needsPause bool) {
+// push queues messages. It reports whether a reader was sleeping, and whether the caller should wait once it holds
+// no lock: with pace if isPaced, and otherwise with pauseForReader.
+func (s *Subscription) push(run topic.Run, from *origin, isPaced bool) (isAwaited, needsPause bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue.Push(run, len(from.topic), from)
 	s.wakeReader()
+	if isPaced {
+		return s.readers > 0, s.queue.NeedsPacing()
+	}
 	return s.readers > 0, s.queue.NeedsPause()
 }
 
-// pause gives a reader that is falling behind time to catch up.
-func (s *Subscription) pause() {
+func pauseForReader() { time.Sleep(readerPause) }
+
+// pace waits for as long as a reader that is falling behind reads quickly.
+func (s *Subscription) pace() {
 	for needsPause := true; needsPause; {
-		time.Sleep(readerPause)
+		pauseForReader()
 		s.mu.Lock()
-		needsPause = s.queue.NeedsPause()
+		needsPause = s.queue.NeedsPacing()
 		s.mu.Unlock()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -210,35 +211,81 @@ func TestWatchPeers(t *testing.T) {
 	})
 }
 
-func TestABurstSlowsDownForAFastReader(t *testing.T) {
+// readBurst publishes a burst to a reader that takes 300,000 messages a second. It returns how many were dropped.
+func readBurst(t *testing.T, pub *topicHost, s *zyre.Subscription) (dropped int) {
 	const count, perMillisecond = 40_000, 300
-	cfg := zyre.Config{Limits: zyre.Limits{SubscriptionMsgs: 16 << 10}}
-	withTopicHosts(t, cfg, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
-		s := sub.subscribe(t, "a")
-		for _, from := range []*topicHost{pub, sub} {
-			done := make(chan struct{})
-			time.AfterFunc(time.Second, func() {
-				defer close(done)
-				for range count {
-					if err := from.Publish(t.Context(), "a", make([]byte, 64)); err != nil {
-						t.Error(err)
+	time.AfterFunc(time.Second, func() {
+		for range count {
+			if err := pub.Publish(t.Context(), "a", make([]byte, 64)); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	received := 0
+	for m, err := range s.Messages(t.Context()) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		dropped += m.Dropped
+		if received++; received+dropped == count {
+			break
+		}
+		if received%perMillisecond == 0 {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	return dropped
+}
+
+func TestAFastReaderSetsThePaceOnlyIfNothingElseWouldWait(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		readsEvents     bool
+		filter, handled string
+		isPaced         bool
+	}{
+		{name: "one subscription", isPaced: true},
+		{name: "a roster", handled: naming.RosterPrefix, isPaced: true},
+		{name: "whispers", readsEvents: true},
+		{name: "another subscription", filter: "b"},
+		{name: "another layer", handled: "CALL "},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			cfg := zyre.Config{Discard: !c.readsEvents, Limits: zyre.Limits{SubscriptionMsgs: 16 << 10}}
+			withTopicHosts(t, cfg, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
+				if c.filter != "" {
+					sub.subscribe(t, c.filter)
+				}
+				if c.handled != "" {
+					if _, err := sub.Handle(c.handled, func(*zyre.Event) {}); err != nil {
+						t.Fatal(err)
 					}
 				}
+				if dropped := readBurst(t, pub, sub.subscribe(t, "a")); (dropped == 0) != c.isPaced {
+					t.Errorf("%d messages were dropped", dropped)
+				}
 			})
-			received := 0
-			for m, err := range s.Messages(t.Context()) {
-				if err != nil || m.Dropped > 0 {
-					t.Errorf("after %d messages, %d were dropped: %v", received, m.Dropped, err)
-					break
-				}
-				if received++; received == count {
-					break
-				}
-				if received%perMillisecond == 0 {
-					time.Sleep(time.Millisecond)
-				}
+		})
+	}
+}
+
+func TestAReaderThatPublishesDoesNotWaitForItself(t *testing.T) {
+	const backlog = 2048
+	cfg := zyre.Config{Discard: true, Limits: zyre.Limits{SubscriptionMsgs: 2 * backlog}}
+	withTopicHosts(t, cfg, func(t *testing.T, _ *zyretest.LAN, _, sub *topicHost) {
+		s := sub.subscribe(t, "a")
+		readAll(s)
+		sub.publish(t, "a", make([]string, backlog)...)
+		began := time.Now()
+		left := 2 * backlog
+		for range s.Messages(t.Context()) {
+			sub.publish(t, "a", "")
+			if left--; left == 0 {
+				break
 			}
-			<-done
+		}
+		if took := time.Since(began); took > 0 {
+			t.Errorf("the backlog did not grow, but the reader has waited for %v", took)
 		}
 	})
 }

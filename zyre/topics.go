@@ -195,16 +195,35 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route, run topic.Run) {
 		run.Records = bytes.Clone(run.Records)
 	}
 	reads := &t.n.mu.reads
+	isPaced := t.hasOneReader()
 	for _, subscriber := range route.Local {
 		s := subscriber.(*Subscription)
-		isAwaited, needsPause := s.push(run, from)
-		if needsPause {
-			t.n.mu.deferred.pause = s.pause
+		isAwaited, needsPause := s.push(run, from, isPaced)
+		switch {
+		case needsPause && isPaced:
+			t.n.mu.deferred.pause = s.pace
+		case needsPause:
+			t.n.mu.deferred.pause = pauseForReader
 		}
 		reads.publications += run.Count
 		reads.subscriber = &s.handoff
 		reads.isAwaited = isAwaited
 	}
+}
+
+// hasOneReader reports whether the application receives nothing but one subscription. Only then may that subscription
+// set the pace of a burst, because all later messages of the publisher wait behind it, possibly for many seconds. The
+// caller must hold mu.
+func (t *topicDriver) hasOneReader() bool {
+	if len(t.subscriptions) > 1 || !t.n.events.IsDiscarding() {
+		return false
+	}
+	for _, l := range *t.n.layers.Load() { // The list contains the layer of topics.
+		if l.prefix != topic.Prefix && l.prefix != naming.RosterPrefix {
+			return false
+		}
+	}
+	return true
 }
 
 // count implements topicHooks.count.

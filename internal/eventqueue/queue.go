@@ -120,6 +120,9 @@ func New(maxMsgs, maxBytes int) *Queue {
 // Discard makes the queue drop all events: see Config.Discard. Call it before any other method.
 func (q *Queue) Discard() { q.discard = true }
 
+// IsDiscarding reports whether Discard was called.
+func (q *Queue) IsDiscarding() bool { return q.discard }
+
 // Discarded returns the number of whispers and shouts that the queue has dropped.
 func (q *Queue) Discarded() uint64 { return q.discarded.Load() }
 

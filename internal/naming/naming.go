@@ -67,6 +67,9 @@ func IsLayerMessage(frame []byte) bool {
 	return len(frame) > 6 && frame[0] == 'Z' && hasLayerPrefix(frame)
 }
 
+// RosterPrefix begins the first frame of the messages with which nodes exchange rosters.
+const RosterPrefix = "ZRST1 "
+
 // IsMeshMessage reports whether a message with this first frame belongs to services or maps. A service.Mesh takes
 // those, so they appear among its node's events only once it has closed.
 func IsMeshMessage(frame []byte) bool {

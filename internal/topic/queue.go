@@ -5,7 +5,8 @@ const (
 	minRing = 8
 	// maxIdleRing is the largest capacity that an empty Queue keeps.
 	maxIdleRing = 2048
-	// pauseStep is the credit that one pause costs: see NeedsPause.
+	// pauseStep is how many messages a backlog may grow between two pauses, and the credit that one pause costs: see
+	// NeedsPause and NeedsPacing.
 	pauseStep = 1024
 	// creditBytes is the size that earns one credit. A smaller message earns one too.
 	creditBytes = 1024
@@ -27,9 +28,10 @@ type Queue[O any] struct {
 	bytes   int
 	dropped int // since the last Pop
 	counts  Counts
-
-	hasCaughtUp bool // the reader has emptied the queue since the last drop
-	credit      int  // for pauses; at most MaxMsgs
+	// pauseAt is the length at which NeedsPause next returns true. It is zero unless the reader has
+	// emptied the queue since the last drop.
+	pauseAt int
+	credit  int // for NeedsPacing; at most MaxMsgs
 }
 
 // Counts counts the messages that have left a Queue.
@@ -53,18 +55,29 @@ func (q *Queue[O]) Len() int { return q.msgs }
 
 // CaughtUp records that a reader has found the queue empty.
 func (q *Queue[O]) CaughtUp() {
-	q.hasCaughtUp = true
+	q.pauseAt = max(q.MaxMsgs/4, pauseStep)
 	q.credit = 0
 }
 
-// NeedsPause reports whether the producer should pause for a millisecond and then ask again, because a reader
-// that has been keeping up is falling behind. At ten million messages a second, a reader would otherwise lose
-// messages whenever it has to wait a few milliseconds for a CPU.
+// NeedsPause reports whether the producer should pause for a millisecond, because a reader that has been
+// keeping up is falling behind. At ten million messages a second, a reader would otherwise lose messages
+// whenever it has to wait a few milliseconds for a CPU. A reader that is really too slow causes one
+// pause for each pauseStep messages that fit in the queue, and none after the first drop.
+func (q *Queue[O]) NeedsPause() bool {
+	if q.pauseAt == 0 || q.msgs < q.pauseAt {
+		return false
+	}
+	q.pauseAt = q.msgs + pauseStep
+	return true
+}
+
+// NeedsPacing is like NeedsPause for a producer that may wait for as long as a burst lasts. It asks again after
+// each pause.
 //
 // Messages earn the pauses, mostly by being read. The producer therefore slows down to the pace of a reader that
 // takes at least 256 messages or KiB per pause. A slower reader only delays its first drop, and causes no
 // pauses after that.
-func (q *Queue[O]) NeedsPause() bool {
+func (q *Queue[O]) NeedsPacing() bool {
 	if !q.isLagging() || q.credit < pauseStep {
 		return false
 	}
@@ -74,7 +87,7 @@ func (q *Queue[O]) NeedsPause() bool {
 
 // isLagging reports whether a reader that has been keeping up has let a quarter of the queue fill.
 func (q *Queue[O]) isLagging() bool {
-	return q.hasCaughtUp && (q.msgs >= max(q.MaxMsgs/4, pauseStep) || q.bytes > max(q.MaxBytes/4, pauseStep*creditBytes))
+	return q.pauseAt > 0 && (q.msgs >= max(q.MaxMsgs/4, pauseStep) || q.bytes > max(q.MaxBytes/4, pauseStep*creditBytes))
 }
 
 // earn adds credit if the reader is lagging.
@@ -109,7 +122,7 @@ func (q *Queue[O]) drop() {
 	q.removeOldest()
 	q.dropped++
 	q.counts.Dropped++
-	q.hasCaughtUp = false
+	q.pauseAt = 0
 }
 
 // Pop removes the oldest message, and returns it with the number of messages that were dropped just

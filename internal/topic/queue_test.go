@@ -79,7 +79,7 @@ func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
 	for q.Len() > 0 {
 		q.Pop()
 	}
-	wantPauses("has caught up", 3, 4, 5, 6, 7, 8)
+	wantPauses("has caught up", 2, 3, 4, 5, 6, 7, 8)
 	for q.Len() > 1 {
 		q.Pop()
 	}
@@ -105,7 +105,7 @@ func TestPausesProtectOnlyAFastReader(t *testing.T) {
 		run := runOf(slices.Repeat([][]byte{make([]byte, c.size)}, c.burst)...)
 		pauses := 0
 		for range 2000 {
-			for q.Push(run, 0, 0); q.NeedsPause(); pauses++ {
+			for q.Push(run, 0, 0); q.NeedsPacing(); pauses++ {
 				for range min(c.perPause, q.Len()) {
 					q.Pop()
 				}
@@ -121,7 +121,7 @@ func TestAHugeMessageCausesNoPauseForAnIdleReader(t *testing.T) {
 	q := Queue[int]{MaxMsgs: 16 << 10, MaxBytes: 4 << 20}
 	q.CaughtUp()
 	for range 2 {
-		if q.Push(runOf(make([]byte, 2<<20)), 0, 0); q.NeedsPause() {
+		if q.Push(runOf(make([]byte, 2<<20)), 0, 0); q.NeedsPacing() {
 			t.Error("a reader that reads the connection itself would wait for itself")
 		}
 		q.Pop()

@@ -3,10 +3,12 @@ package exchange
 import (
 	"crypto/sha256"
 	"encoding/binary"
+
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // Prefix begins the first frame of every message, and is followed by the message type.
-const Prefix = "ZRST1 "
+const Prefix = naming.RosterPrefix
 
 // The first frames of the messages. The second frame contains the version or the roster's text, and is
 // empty in a Want.

@@ -60,7 +60,7 @@ bench-headline: ## measure the figures of the README in one run (root, Linux)
 	$(MAKE) bench-updates ROWS=changed
 	$(MAKE) bench-leaves LEAVES=1000
 
-bench-log: ## measure log writes, and searches in ten million records (several minutes, 2 GB)
+bench-log: ## measure log writes, and searches in ten million records (several minutes, 1 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
 
 # With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq

@@ -17,9 +17,12 @@ type Need struct {
 func NeedsOf(search logsearch.Search) (needs []Need) {
 	for _, phrase := range search.Phrases() {
 		var before neighbors
-		for _, term := range phrase {
+		for n, term := range phrase {
 			w := firstWord(term.Word)
 			choices := choicesOf(&w, term.IsPrefix, &before)
+			if n < 2 && startsWithAddress(phrase) {
+				continue // The entry of its third part rules out more, and every further filter must be read.
+			}
 			i := slices.IndexFunc(needs, func(n Need) bool { return n.Summary == w.filter() })
 			if i >= 0 {
 				needs[i].choices = append(needs[i].choices, choices...)
@@ -29,6 +32,14 @@ func NeedsOf(search logsearch.Search) (needs []Need) {
 		}
 	}
 	return needs
+}
+
+func startsWithAddress(phrase []logsearch.Term) bool {
+	const parts = 3
+	return len(phrase) >= parts && !slices.ContainsFunc(phrase[:parts], func(term logsearch.Term) bool {
+		w := firstWord(term.Word)
+		return term.IsPrefix || !w.isAddressPart()
+	})
 }
 
 func choicesOf(w *word, isPrefix bool, before *neighbors) (choices [][2]uint64) {

@@ -110,8 +110,20 @@ func (c *Content) Sign(key ed25519.PrivateKey) (*Roster, error) {
 	if !c.Owner.Equal(key.Public()) {
 		return nil, errSignature
 	}
-	body := c.body()
-	return c.seal(body, ed25519.Sign(key, body))
+	// The result stands in for its parsed text, so it must be equal to that, and must not share the caller's roles.
+	signed := *c
+	signed.Members = withOwnRoles(c.Members)
+	signed.Former = withOwnRoles(c.Former)
+	body := signed.body()
+	return signed.seal(body, ed25519.Sign(key, body))
+}
+
+func withOwnRoles(members []access.Member) (copies []access.Member) {
+	copies = append(copies, members...)
+	for i := range copies {
+		copies[i].Roles = append([]string{}, copies[i].Roles...)
+	}
+	return copies
 }
 
 // seal validates the content, and builds the Roster. The signature must be valid.

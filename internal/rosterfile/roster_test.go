@@ -53,6 +53,11 @@ func asSaved(text string) map[string][]byte {
 	}
 }
 
+func TestASignedRosterEqualsItsParsedText(t *testing.T) {
+	signed := sample(t)
+	check.Equal(t, "the content", signed.Content, check.Must(Parse(signed.Text)).Content)
+}
+
 func TestARosterAsEditorsSaveIt(t *testing.T) {
 	want := sample(t)
 	for how, data := range asSaved(string(want.Text)) {

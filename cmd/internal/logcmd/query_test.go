@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"bytes"
 	"encoding/csv"
 	"encoding/json"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -244,4 +246,14 @@ func TestTimesAndSizes(t *testing.T) {
 			t.Errorf("%d: %s, want %s", n, got, want)
 		}
 	}
+}
+
+func TestADamagedBlockMakesAnExportFail(t *testing.T) {
+	db := storedLog(t)
+	file := check.Must(os.ReadFile(db))
+	check.NoError(t, os.WriteFile(db, bytes.ReplaceAll(file, []byte("the next day"), []byte("the last day")), 0o600))
+	code, stdout, stderr := clitest.Execute(t, "", "log", "export", "--db", db)
+	check.Equal(t, "the exit code", code, cli.ExitFailure)
+	check.Equal(t, "the events, which are in another block", strings.Count(stdout, "\n"), 3)
+	check.Equal(t, "whether the lines are reported", strings.Contains(stderr, "3 records between"), true)
 }

@@ -232,7 +232,8 @@ func (w *world) readDir(dir string) tree {
 	if errors.Is(err, fs.ErrNotExist) && hosttest.Mode(dir) == hosttest.Gone {
 		return seen
 	}
-	changes := []error{fs.ErrNotExist, syscall.ENOTDIR, syscall.EISDIR, syscall.EINVAL, syscall.ELOOP}
+	// FUSE reports EIO for a name whose type changes while it is read.
+	changes := []error{fs.ErrNotExist, syscall.ENOTDIR, syscall.EISDIR, syscall.EINVAL, syscall.ELOOP, syscall.EIO}
 	if slices.ContainsFunc(changes, func(change error) bool { return errors.Is(err, change) }) {
 		return w.readDir(dir) // a command is changing it
 	}

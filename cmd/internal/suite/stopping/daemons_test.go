@@ -142,7 +142,7 @@ var daemons = []row{
 		companions: []companion{mapWatcher, mapKeeper},
 	},
 	{name: "map watch", args: "map watch m", feed: changes, kept: onStdout, product: true, companions: []companion{mapKeeper}},
-	{name: "lease vote", args: "lease vote l --file votes", feed: whispers, twice: refused, companions: []companion{holder}},
+	{name: "lease vote", args: "lease vote l --file votes", feed: whispers, started: "test -s votes", twice: refused, companions: []companion{holder}},
 	{
 		name: "lease hold", args: "lease hold l $(cat voters) -- " + leaseJob,
 		peers: []string{voter("1"), voter("2"), voter("3")}, prepare: listVoters, feed: probe("rm held"), owesJob: true,

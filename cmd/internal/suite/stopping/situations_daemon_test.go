@@ -48,7 +48,7 @@ func (c *cell) awaitWorking(in *instance) {
 			return false
 		}
 		c.record(items)
-		return true
+		return c.row.started == "" || c.holds(c.row.started)
 	})
 	if !in.isRunning() {
 		c.t.Fatal("the daemon has exited")

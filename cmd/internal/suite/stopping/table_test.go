@@ -47,6 +47,7 @@ type row struct {
 
 	// A daemon runs until it is stopped.
 	feed       *feeder     // gives it work
+	started    string      // script that succeeds once it has started, if its node can do that work earlier
 	kept       destination // where that work ends up
 	companions []companion // what usually runs beside it, in addition to a log collector
 	reloads    bool        // SIGHUP does not stop it, unless it has a terminal

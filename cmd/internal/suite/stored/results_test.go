@@ -47,11 +47,10 @@ var (
 		}
 		refuses.check(c, s)
 	}}
-	stops = result{"fails with the file, the cause and a remedy when it reaches the damage, and keeps what is intact", func(c *cell, s *session) {
-		check.Equal(c.t, "whether the commands have failed", s.failure != "", true)
-		c.wantReport(s, remedy)
-		c.wantNoCopy()
-		check.Equal(c.t, "whether the file still has its first records", regexp.MustCompile(c.row.part).Match(c.read(c.file)), true)
+	startsAgain = result{"reports the damage, keeps the original, and continues with a new file", func(c *cell, s *session) {
+		c.wantData(s, `"text":"again"`)
+		c.wantReport(s, "")
+		c.wantCopy()
 	}}
 	warns = result{"continues, reports the file, the cause and a remedy, and leaves the file untouched", func(c *cell, s *session) {
 		c.wantData(s, "")

@@ -18,7 +18,7 @@ const (
 	removeStep = 4096
 	// hitsPerKiB is about how many records those contain.
 	hitsPerKiB = 6
-	// removeTimeout limits the search for them, because others cannot write meanwhile.
+	// removeTimeout limits the search for them, because others cannot write meanwhile. The next step continues it.
 	removeTimeout = 100 * time.Millisecond
 )
 
@@ -115,7 +115,8 @@ func (r *removal) choose(result *found, bytes int64) (chosen []*hit) {
 	return chosen
 }
 
-// hasPassed reports whether a block has only records that are older than the last one that r has removed or would remove.
+// hasPassed reports whether a damaged block may be deleted: all its records are older than the cutoff or than the last
+// one removed, or the intact records were too few for the quotas.
 func (r *removal) hasPassed(p *part) bool {
 	if r.after.IsZero() { // There are no more.
 		return p.Newest < block.Micros(r.until) || r.quotas != nil

@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 )
 
-// A blockSource provides the blocks of a scan whose summaries allow a match. Its statements are short, so it leaves it to
-// the scan to watch the context, which costs the driver more than a step.
+// A blockSource provides the blocks of a scan whose summaries allow a match. Its statements ignore cancellation,
+// because the driver spends more time on that than on a row. The scan checks the context after each block.
 type blockSource struct {
 	v     view
 	c     *criteria

@@ -51,7 +51,7 @@ type Record struct {
 // MaxMicros is the latest filing time, in the year 2255.
 const MaxMicros = 1<<53 - 1
 
-// Micros converts a filing time to µs. They start at 1, because the zero Cursor is no place.
+// Micros converts a filing time to µs. The result is at least 1, because the zero Cursor refers to no record.
 func Micros(filed int64) int64 { return min(max(filed/1000, 1), MaxMicros) }
 
 // Filed returns the filing time in Unix nanoseconds.

@@ -1,6 +1,6 @@
 // The URL's fragment holds the view and its parameters, as in #log?text=pump. Unlike a query, a fragment
 // survives the redirect that exchanges ?token= for a cookie.
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 export interface Route {
   view: string;
@@ -45,13 +45,18 @@ export function useTimeShown(route: Route): [number | null, (at: number | null) 
   useLayoutEffect(() => {
     if (route.view !== "log") setAt(timeOf(route));
   }, [route]);
-  useEffect(() => {
-    const timer = window.setTimeout(() => {
-      const shown = currentRoute();
-      if (shown.view === "log" || timeOf(shown) === at) return;
-      history.replaceState(null, "", linkTo({ view: shown.view || "nodes", query: at === null ? "" : `at=${at}` }));
+  const timer = useRef(0);
+  const show = (time: number | null) => {
+    const next = time === null ? null : Math.round(time);
+    const link = location.hash;
+    setAt(next);
+    window.clearTimeout(timer.current);
+    timer.current = window.setTimeout(() => {
+      const { view } = currentRoute();
+      const hasNavigated = location.hash !== link; // the new address has its own time
+      if (hasNavigated || view === "log") return;
+      history.replaceState(null, "", linkTo({ view: view || "nodes", query: next === null ? "" : `at=${next}` }));
     }, addressDelay);
-    return () => window.clearTimeout(timer);
-  }, [at]);
-  return [at, (next) => setAt(next === null ? null : Math.round(next))];
+  };
+  return [at, show];
 }

@@ -21,13 +21,14 @@ const (
 	// threatPage lists attacks and their defenses, and guaranteesPage the delivery promises.
 	threatPage     = "docs/reference/threat-model.md"
 	guaranteesPage = "docs/reference/guarantees.md"
-	// indexPage repeats the first cell of each row of those two pages, followed by its tests.
-	indexPage = "docs/reference/test-index.md"
 )
 
-var clausePages = []string{clausePage, filemqPage, interopPage, threatPage, indexPage, guaranteesPage}
+// indexFile repeats the first cell of each row of indexedPages, followed by a bar and its tests.
+const indexFile = "internal/suite/tidy/testdata/test_index.txt"
 
-// indexedPages have their tests in indexPage.
+var clausePages = []string{clausePage, filemqPage, interopPage, threatPage, guaranteesPage}
+
+// indexedPages have their tests in indexFile.
 var indexedPages = []string{threatPage, guaranteesPage}
 
 var (
@@ -40,40 +41,61 @@ var (
 
 // Clauses checks the tables of these pages. It reports rows that refer to something that does not
 // exist, rows without a test, and, on the two protocol pages, rows without a function. A row that
-// says "not kept" or "not implemented" needs neither. A row of indexedPages needs a row in indexPage instead
+// says "not kept" or "not implemented" needs neither. A row of indexedPages needs a line in indexFile instead
 // of a test. Clauses recognizes these names in backquotes:
 //
 //	zre.Parse  node.Engine.Step  node.(*Engine).hello   a declaration, by package
 //	TestSequenceWraps  FuzzDecode                       a test, in any package
 //	node/testdata/meet.txt                              a golden script or other file
 //
-// found reports whether all pages exist.
+// found reports whether all pages and the index exist.
 func Clauses(t *Tree) (findings []Finding, found bool) {
 	known := t.declared()
-	bodies := map[string]string{}
+	index, err := fs.ReadFile(t.files, indexFile)
+	if err != nil {
+		return nil, false
+	}
+	isIndexed, findings := known.index(t, string(index))
 	for _, page := range clausePages {
 		body, err := fs.ReadFile(t.files, page)
 		if err != nil {
 			return nil, false
 		}
-		bodies[page] = string(body)
 		findings = append(findings, known.page(t, page, string(body))...)
-	}
-	for _, page := range indexedPages {
-		findings = append(findings, unindexed(page, bodies[page], bodies[indexPage])...)
+		if slices.Contains(indexedPages, page) {
+			findings = append(findings, unindexed(page, string(body), isIndexed)...)
+		}
 	}
 	return findings, true
 }
 
-// unindexed reports the rows of a page whose first cell begins no row of the index.
-func unindexed(page, body, index string) (findings []Finding) {
-	isIndexed := map[string]bool{}
-	for _, line := range tableRows(index) {
-		isIndexed[firstCell(line)] = true
+// index reads indexFile. It returns the promises that it lists, and reports missing tests.
+func (d declarations) index(t *Tree, body string) (isIndexed map[string]bool, findings []Finding) {
+	isIndexed = map[string]bool{}
+	for i, line := range strings.Split(body, "\n") {
+		if strings.TrimSpace(line) == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		promise, tests, _ := strings.Cut(line, "|")
+		isIndexed[strings.TrimSpace(promise)] = true
+		names := strings.Fields(tests)
+		if len(names) == 0 {
+			findings = append(findings, Finding{indexFile, i + 1, "the line does not name a test"})
+		}
+		for _, name := range names {
+			if _, test, missing := d.row(t, "`"+name+"`"); !test || len(missing) > 0 {
+				findings = append(findings, Finding{indexFile, i + 1, "cannot find the test " + name})
+			}
+		}
 	}
+	return isIndexed, findings
+}
+
+// unindexed reports the rows of a page whose first cell is not in the index.
+func unindexed(page, body string, isIndexed map[string]bool) (findings []Finding) {
 	for n, line := range tableRows(body) {
 		if !isIndexed[firstCell(line)] {
-			findings = append(findings, Finding{page, n, "no row of " + indexPage + " begins like this one: add one with its tests"})
+			findings = append(findings, Finding{page, n, "no line of " + indexFile + " begins like this row: add one with its tests"})
 		}
 	}
 	return findings

@@ -31,8 +31,9 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 			"| crash | go on | `TestMeets` |\n" +
 			"| lie | believe | `TestGone` |\n" +
 			"| sleep | wait | |\n",
-		threatPage:     "| attack | defense |\n|---|---|\n| flood | `node.burst` |\n| lie | `node.Old` |\n| replay | a counter |\n",
-		indexPage:      "| attack | test |\n|---|---|\n| flood | `TestMeets` |\n| lie | |\n| reset | `TestMeets` |\n",
+		threatPage: "| attack | defense |\n|---|---|\n| flood | `node.burst` |\n| lie | `node.Old` |\n| replay | a counter |\n",
+		indexFile: "# replay | TestMeets\n\nflood | TestMeets node/testdata/meet.txt\r\nlie |\n" +
+			"reset | TestMeets TestGone node/testdata/gone.txt node.New\n",
 		guaranteesPage: "| failure | result |\n|---|---|\n| reset | resumes |\n| outage | `Event.Lost` |\n",
 	})
 	findings, found := Clauses(tree)
@@ -40,6 +41,10 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 		t.Fatal("the page was not read")
 	}
 	finds(t, findings,
+		indexFile+":4: the line does not name a test",
+		indexFile+":5: cannot find the test TestGone",
+		indexFile+":5: cannot find the test node/testdata/gone.txt",
+		indexFile+":5: cannot find the test node.New",
 		clausePage+":8: cannot find node.Old",
 		clausePage+":9: cannot find TestGone",
 		clausePage+":9: cannot find node/testdata/gone.txt",
@@ -49,13 +54,12 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 		interopPage+":4: cannot find TestGone",
 		interopPage+":5: the row does not name a test",
 		threatPage+":4: cannot find node.Old",
-		indexPage+":4: the row does not name a test",
-		threatPage+":5: no row of "+indexPage,
-		guaranteesPage+":4: no row of "+indexPage)
+		threatPage+":5: no line of "+indexFile,
+		guaranteesPage+":4: no line of "+indexFile)
 }
 
 func TestClausesNeedsAllPages(t *testing.T) {
-	for _, there := range append([]string{"README.md"}, clausePages...) {
+	for _, there := range append([]string{"README.md", indexFile}, clausePages...) {
 		if _, found := Clauses(treeOf(t, map[string]string{there: ""})); found {
 			t.Errorf("with %s alone: read a page that is not there", there)
 		}

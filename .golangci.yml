@@ -60,7 +60,8 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/roster$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/chat$, desc: put what layers share into internal}
-        # The chat's protocol uses the public packages. The others only store files, fold text, sort, wait, or have its name.
+        # The chat's protocol reaches the mesh through the public packages. The others only store files, fold text, sort,
+        # wait, or have its name. Package chat, which wraps it, also needs hooks, and is not covered by this rule.
         chat:
           files: ["**/internal/talk/*.go", "**/internal/talk/{attachments,history,model,outbox,people}/*.go", "!$test"]
           list-mode: strict

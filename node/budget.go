@@ -11,7 +11,8 @@ import (
 
 // Each peer's name, headers, groups and introductions are limited, but one key or host can run
 // thousands of nodes. The memory that they use together is therefore limited too, and so is the work
-// that they cause with short messages.
+// that they cause with short messages. A HELLO or JOIN over the budget closes its connection, and an
+// introduction is ignored.
 
 const (
 	// minOwnerBudget is the budget of one owner, in bytes, with the default Limits.Groups. It fits

@@ -16,6 +16,8 @@ import (
 // the membership: nodes that agree on the members agree on the leader, whatever messages were lost
 // or crossed. go-zyre nodes announce their candidacy to each other once, when both are in
 // the group. Members that run other implementations need a wave.
+//
+// The public API calls a contender a candidate: see zyre.Config.Contest.
 type election struct {
 	group    string
 	view     *groupView // shared by all elections

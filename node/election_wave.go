@@ -23,6 +23,11 @@ import (
 // C counts messages and compares the count with the current number of members, so its elections can
 // hang when members come and go. This node remembers each member's messages, checks again whenever
 // the electorate changes, and aborts a wave that takes too long.
+// In simulations, five C nodes that start together often end without a common leader: see
+// TestFiveElectOneLeader in package tester.
+//
+// A C node that votes for an ID higher than its own is not counted as a contender, unless its own wave
+// is still running.
 type wave struct {
 	challenger zre.ID  // the contender that the wave elects; zero if no wave runs
 	parent     *peer   // the member that brought the wave; nil if it is ours, or if that member has left

@@ -13,7 +13,8 @@ import (
 // application does the same, each waits for the other. The node breaks that deadlock by reading that peer's
 // messages into the reserve of the event queue. With three or more applications, each may wait for the next, so the
 // node also reads from its other peers. But it cannot tell that from a peer that is just stuck, so their messages
-// may only use the memory that Limits.EventBytes has left.
+// may only use the memory that Limits.EventBytes has left. With the whole reserve, a forwarder that waits for a slow
+// third node would triple its queue, and gain nothing.
 
 const (
 	noteReserveFull = "the application is blocked sending to a peer whose own messages have filled the event queue and its reserve"

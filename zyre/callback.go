@@ -8,9 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 )
 
-// Handle functions and observers run under Node.mu, and must be called through Node.mu.Call. If one
-// of them calls a method that locks, Lock abandons the callback instead of deadlocking. Methods
-// with an error result check Node.mu.Reentered first, and return ErrInCallback.
+// Handle functions and observers run under Node.mu, which orders them with the engine and costs no
+// goroutine switch. They must be called through Node.mu.Call, which recovers their panics, except for
+// a violation of the library's own invariants. If one of them calls a method that locks, Lock abandons
+// the callback instead of deadlocking. Methods with an error result check Node.mu.Reentered first, and
+// return ErrInCallback. Layers make the same check with package reentry.
 
 // callbackErrorTexts contains the log message for each kind of callback failure.
 var callbackErrorTexts = [...]string{

@@ -11,6 +11,9 @@ import (
 // A node with layers avoids pausing a connection for a slow application, because the messages of
 // its layers would wait too. It limits the sender with credit (see node.Credit), and reads the
 // messages that are already in flight into a reserve. If that is exhausted, it pauses after all.
+//
+// The limit begins once a connection has been paused for 250 ms while the application makes progress,
+// so an application that drains half of its queue within that time never causes one.
 
 // creditors is the state of grantCredit. Guarded by Node.mu.
 type creditors struct {

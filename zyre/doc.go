@@ -34,24 +34,17 @@
 //
 //	conn, err := node.Dial(ctx, "tcp", "kitchen:80")
 //
-// # Choosing how to send
+// [Node.Peers] and [Node.WatchPeers] report who is online. [Getting started] compares all the ways to send.
 //
-//	To                               Send with          Receive with
-//	notify whoever is interested     Publish            Subscribe
-//	ask one node and get a reply     service.Mesh.Call  service.Mesh.Serve
-//	use an existing TCP protocol     Dial               Listen
-//	know who is online                                  WatchPeers, Peers
-//	keep the latest value of a key   shared.Map.Set     shared.Map.Get, Watch
-//	reach a node that is offline     letters.Box.Post   letters.Box.Receive
-//	talk to C Zyre or pyre           Whisper, Shout     Events
+// # Whispers and shouts
 //
 // Whispers (to one peer) and shouts (to a group) are ZRE's own messages, on which topics and calls are
 // built. A program that uses whispers or shouts directly must keep reading [Node.Events]; any other
 // program should set Config.Discard.
 //
-// The loop that reads events may also send, as examples/echo does. Two such loops cannot deadlock until one
-// has fallen behind by 192 MiB or a million messages, and three or more until one is 64 MiB behind. For more,
-// send from a second goroutine: see [Node.Whisper].
+// The loop that reads events may also send, as examples/echo does. [Node.Whisper] describes the limits.
+//
+// # Layers
 //
 // A layer is a component that runs on top of a node, such as a service.Mesh, a shared map or a lease.
 // Layers handle their own messages, and [Node.Shutdown] closes them.
@@ -82,11 +75,29 @@
 //
 // All methods are safe for concurrent use. The node calls the application only through Config.Logger,
 // Config.Network, Security.Authorize, an [Observer], [Node.Handle] and [Node.OnShutdown]. When Close
-// returns, the node's [goroutines] have exited, except for a call of Config.Logger that takes longer than
+// returns, the node's goroutines have exited, except for a call of Config.Logger that takes longer than
 // a second.
 //
+// A node runs these goroutines:
+//
+//   - One accepts connections, and one runs each dial or handshake.
+//   - Two for each peer read its connections. On Linux, idle connections have none.
+//   - One writes to each connection that has data which the caller could not write immediately.
+//   - One each writes shouts to many members, publications and log lines, while there are any.
+//   - One watches a Security.Allow file or directory, one Security.Known, and three a roster.
+//   - Up to four answer "zyre doctor".
+//   - One serves each reverse connection or stream that is being opened, each stream that is being
+//     closed, each old pair of addresses that is being probed, each listener of PeerNetwork, and Close
+//     while it waits.
+//   - In a relay, two forward each connection.
+//   - Gossip has one for each GossipBind endpoint and each hub that is being dialed, two for each
+//     connection, and one while entries are queued. SWIM adds those of package gossip/swim.
+//
+// The nodes of a process share one goroutine that watches the network interfaces, and one for each UDP
+// port and IP version. On Linux, one more polls idle connections, and one waits for changes of the interfaces.
+//
+// [Getting started]: https://github.com/zyremesh/go-zyre/blob/main/docs/guide/getting-started.md#choose-how-to-send
 // [Guarantees]: https://github.com/zyremesh/go-zyre/blob/main/docs/reference/guarantees.md
 // [Discovery]: https://github.com/zyremesh/go-zyre/blob/main/docs/guide/discovery.md
 // [security policy]: https://github.com/zyremesh/go-zyre/blob/main/SECURITY.md
-// [goroutines]: https://github.com/zyremesh/go-zyre/blob/main/docs/design/engine.md#goroutines
 package zyre

@@ -27,9 +27,9 @@ var (
 	// ErrAmbiguousName means that several peers use the same name. Select one by its
 	// ID.
 	ErrAmbiguousName = errors.New("zyre: ambiguous name")
-	// ErrUnconfirmed means that Flush or Close stopped waiting for messages or stream data that peers
-	// had not acknowledged. They may or may not have been delivered. From WaitDiscovery, it means that
-	// messages would miss a node that cannot be reached.
+	// ErrUnconfirmed means that the node stopped waiting for a peer that had not answered. Flush, Close
+	// and layers return it for data that was not acknowledged, and may or may not have been delivered.
+	// WaitDiscovery returns it, with a text of its own, for a node that cannot be reached.
 	ErrUnconfirmed = errors.New("zyre: messages may not have arrived")
 	// ErrSlowPeer means that the outgoing queue to a peer is full. Methods that block return it
 	// only once their context is done, and the error then also matches the context's error.

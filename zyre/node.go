@@ -221,7 +221,7 @@ func (n *Node) PeerGroups() []string {
 // tasks for which that is safe.
 //
 // For a group that this node has not joined, the leader is known only if a C Zyre node announces
-// it.
+// it. The C Zyre nodes in a group learn the leader only if one of them is a candidate.
 func (n *Node) Leader(group string) (ID, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

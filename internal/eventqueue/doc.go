@@ -1,6 +1,10 @@
 // Package eventqueue passes the events of a node to the application, and tells the node when to
 // apply backpressure.
 //
+// A channel would limit only the number of events, must either block or drop, and cannot report why it
+// was closed. A node must never lose an ENTER, EXIT, JOIN or LEAVE, limits messages by both count and
+// size, and keeps answering PINGs while a slow application holds up its senders.
+//
 // The node adds events with Put, and streams of messages with PutRun. The application takes them
 // with Recv or Borrow. While the queue is full, the reader of a connection waits in WaitRoom, unless
 // its Throttle or the reserve (UseReserve) admits its messages. A receiver that would otherwise

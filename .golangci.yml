@@ -39,7 +39,7 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
-        # A program pays only for the layers that it uses. See the table in ARCHITECTURE.md.
+        # A program pays only for the layers that it uses. See the diagram in ARCHITECTURE.md.
         layers-without-calls:
           files: ["${base-path}/{content,zrelog,internal/zrelog}/**", "!$test"]
           deny: [{pkg: github.com/zyremesh/go-zyre/service$, desc: put what layers share into internal}]

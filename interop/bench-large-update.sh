@@ -3,7 +3,7 @@
 # have changed: with rsync's delta transfer, and with zyre publish to a running receiver. The programs take turns.
 #   interop/bench-large-update.sh [MIB [ROUNDS]]      3 rounds with 1024 MiB by default
 # The files are in a directory under TMPDIR, by default /var/tmp. ZYRE is the program to measure; if it is
-# unset, the script builds one. BASELINE is an optional second program, such as an earlier release.
+# unset, the script builds one. BASELINE is an optional second program to compare it with.
 set -euo pipefail
 mib=${1:-1024} rounds=${2:-3}
 export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}

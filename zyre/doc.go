@@ -34,9 +34,19 @@
 //
 //	conn, err := node.Dial(ctx, "tcp", "kitchen:80")
 //
-// [Node.Peers] and [Node.WatchPeers] report who is online. [Getting started] compares all the ways to send.
+// # Choosing how to send
 //
-// # Whispers and shouts
+//	To                               Send with          Receive with
+//	notify whoever is interested     Publish            Subscribe
+//	ask one node and get a reply     service.Mesh.Call  service.Mesh.Serve
+//	use an existing TCP protocol     Dial               Listen
+//	know who is online                                  WatchPeers, Peers
+//	keep the latest value of a key   shared.Map.Set     shared.Map.Get, Watch
+//	reach a node that is offline     letters.Box.Post   letters.Box.Receive
+//	talk to C Zyre or pyre           Whisper, Shout     Events
+//
+// A node that is offline misses publications, whispers and shouts, and Dial fails. A call waits, or goes to
+// another instance. A map catches up when the node reconnects, and a letter waits on disk.
 //
 // Whispers (to one peer) and shouts (to a group) are ZRE's own messages, on which topics and calls are
 // built. A program that uses whispers or shouts directly must keep reading [Node.Events]; any other
@@ -96,7 +106,6 @@
 // The nodes of a process share one goroutine that watches the network interfaces, and one for each UDP
 // port and IP version. On Linux, one more polls idle connections, and one waits for changes of the interfaces.
 //
-// [Getting started]: https://github.com/zyremesh/go-zyre/blob/main/docs/guide/getting-started.md#choose-how-to-send
 // [Guarantees]: https://github.com/zyremesh/go-zyre/blob/main/docs/reference/guarantees.md
 // [Discovery]: https://github.com/zyremesh/go-zyre/blob/main/docs/guide/discovery.md
 // [security policy]: https://github.com/zyremesh/go-zyre/blob/main/SECURITY.md

@@ -47,8 +47,7 @@ a warning. --timeout applies to each call.
 prints each job as it finishes, or each line immediately with --live, and lists
 the failures at the end. --timeout applies to each job. A job that passes after
 a retry is reported as flaky. --resume skips the jobs that are already in the
---joblog file; add --idempotent to rerun those that did not pass. If that file
-contains durations from an earlier run, the slowest jobs start first. An input
+--joblog file; add --idempotent to rerun those that did not pass. An input
 without jobs is an error, unless you pass --allow-empty.
 
 --with copies a directory to each worker that was started with --workspace. It

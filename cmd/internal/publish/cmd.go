@@ -42,32 +42,22 @@ copies, unless you add --mirror. Stopping publish does not withdraw a file.
 
 --mirror implies --archive, and also deletes the copies of files that the
 directories no longer have. It deletes only unmodified copies that this sender
-has mirrored. With --stay, each start is a new publication, and the copies are
-compared with the source every few minutes.
+has mirrored.
 
---mirror --check changes nothing. Both ends read every file, and each receiver
-lists what differs. The exit code is 0 only if no content, type or mode
-differs at any of them.
+--mirror --check changes nothing. Both ends read every file, and the command
+lists what differs. It exits with 0 only if nothing does.
 
 Without a roster, a receiver refuses to replace another sender's file. A mirror
 refuses to delete most of a copy that came from another directory or machine.
 --force overrides both, but gives no right that a secure mesh denies.
 
-The exit code is 1 in each of these cases:
+The main reasons for exit code 1 are:
 
-  - No receiver connected within --wait.
-  - One of the files reached no receiver.
+  - A file reached no receiver, or an install command failed.
   - A receiver failed, or left without a file. One that declines does not count,
     nor does one that --expect, --role or --to has not selected.
-  - A file was skipped because it is unreadable or has an unsupported name.
-  - A receiver lacks a link that was skipped because it leads outside or, with
-    --archive, because it could be sent neither as a link nor as a file.
-  - With --mirror, a directory given as an argument is empty, or a receiver
-    did not confirm the deletions.
-  - The roster's rules do not allow this member to publish one of the files.
-  - An argument is one of zyre's secrets, or disappears (except with --stay).
-  - A selected device has not confirmed the files when publish ends.
-  - A receiver's install command failed.
+  - A selected receiver has not confirmed the files.
+  - A file could not be sent, for example because it is unreadable.
 
 Run "zyre help rollout" for firmware updates and rollback. All rules are in
 ` + cli.ManualURL + `reference/files.md`

@@ -9,60 +9,38 @@ import (
 )
 
 const trackHelp = `Mirror the directory SRC to DST, which is created if necessary, and then copy
-every change and deletion as it happens, until interrupted. Hidden files are
-included. Symbolic links, devices and pipes are skipped with a warning. A file
-appears in DST only when it is complete and verified. A file that changes
-constantly, such as a log, is copied in periodic snapshots.
-
-With --archive, symbolic links are copied as they are, runs of zeros are stored
-as holes, and a change of modification time alone is copied too. --exclude
-leaves names out, and never deletes their copies.
+every change and deletion as it happens, until interrupted. Hidden files, empty
+directories and permissions are included. Devices and pipes are skipped with a
+warning, and so are symbolic links, unless you pass --archive. A file appears in
+DST only when it is complete and verified. A file that changes constantly, such
+as a log, is copied in periodic snapshots.
 
 --mirror implies --archive, writes nothing into SRC, and deletes the copies of
 files that SRC no longer has, even if nothing was running when they vanished. It
-deletes only what a --mirror run with this SRC has copied or found identical,
-and nothing that is unreadable or on an unmounted disk. If SRC is missing or
-empty, --once and --for fail, and otherwise the command pauses.
-
-Empty directories and permission bits are copied too, except for the setuid,
-setgid and sticky bits. You can always read and write your copies. If DST
-exists, it loses the permissions that SRC lacks, but gains none. A copy keeps
-the group of its source, unless you may not assign that group, or its directory
-is setgid. Another group gets no more permissions than others have.
+deletes only what a --mirror run with this SRC has copied or found identical.
 
 Only unmodified copies are deleted or replaced. If you create or modify a file
 in DST, and SRC has other content under that name, your version is renamed to
-NAME.changed-1. If it is identical, it counts as copied, but stays yours. A copy
-that you delete is restored when its source changes or the command restarts.
+NAME.changed-1. A copy that you delete is restored when its source changes or
+the command restarts. To take over a mirror that another program has made, pass
+--adopt once.
 
-To take over a mirror that another program has made, pass --adopt once. Files in
-DST that are identical to their source then count as copies, so later changes
-replace or delete them.
-
-Every few minutes, the command compares DST with SRC, and repairs any change
-that it has missed. After a restart, it catches up on changes and deletions, and
-resumes interrupted transfers. To do so, it keeps a journal in a .filemq
-subdirectory of both SRC and DST. With --read-only or --mirror, only DST has a
-journal.
+After a restart, the command catches up on changes and deletions, and resumes
+interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
+both SRC and DST. With --read-only or --mirror, only DST has a journal.
 
 If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Without --mirror, replacing SRC does not
-delete the copies of files that existed only in the old SRC. On Linux,
-unmounting a file system inside SRC never deletes copies.
+delete the copies of files that existed only in the old SRC.
 
-With --for, exit code 0 means that DST has every file on disk, at least as new
-as it was in SRC when the command started. If files are missing or outdated when
-the time is over, copying continues for up to 5 seconds. The command then lists
-the remaining files, and exits with code 1. Ctrl-C or SIGTERM ends the time
-early, with the same check.
+With --once or --for, exit code 0 means that DST has every file on disk, at
+least as new as it was in SRC when the command started. --once exits as soon as
+that is true, and fails after 5 seconds without progress. When --for expires, or
+on Ctrl-C or SIGTERM, copying continues for up to 5 seconds. If files remain,
+the command lists them, and exits with code 1.
 
-With --once, the command exits as soon as that check succeeds. It fails when the
-remaining files have made no progress for 5 seconds. --for then sets a limit.
-
-With --json, copying waits for a slow reader, so that it misses no event.
-
-Internally, the command copies the files with the FILEMQ protocol, over a
-private, encrypted loopback connection.`
+All rules are in
+` + cli.ManualURL + `reference/files.md`
 
 // NewCommand returns the command "track".
 func NewCommand() *cobra.Command {

@@ -42,8 +42,6 @@ text beyond 24 KiB continues in a new record.
 
 With --original-time, a record gets the stamp of its journal entry or Docker
 line, or its JSON or logfmt time, which must have a zone or be a Unix time.
-A line without one gets the time of the line before it, if it follows within a
-second. Others, and those from the future, get the time at which they were read.
 Searches find a line under its original time if that is at most 30 days old.
 
 The command succeeds if at least one collector has committed the lines, and
@@ -56,16 +54,16 @@ During an outage, the command keeps reading into a buffer of 4 MiB. A full
 buffer applies backpressure. Only then, or at the end of the input, does it give
 up: after --wait, but not before a collector has made no progress for a minute,
 or for 10 seconds if it is unreachable. It then reports how many lines it sent.
-For TEXT, it waits at most --wait for a collector that cannot store, unless its
-database is only locked. While a collector is storing, a "log tail" that blocks
-the input for 10 seconds is skipped until it has caught up.
 
 Connected collectors get the lines first. The command waits up to 10 seconds for
 nodes that are still connecting, and names those that do not answer.
 
 On Ctrl-C or SIGTERM, the command reads a pipe to its end, for at most 5
 seconds, and sends what it has read. It fails if standard input is a file that
-it has not read to the end.`,
+it has not read to the end.
+
+All rules are in
+` + cli.ManualURL + `guide/forwarding-logs.md`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o json --all |

@@ -30,7 +30,7 @@ test_with_postgres() { zrelog/store/postgres/serve.sh "${go_test[@]}" -json "$@"
 
 need_postgres() { command -v initdb >/dev/null || need '/usr/lib/postgresql/*/bin/initdb' postgresql; }
 
-# recipes: runs the Go, Python and Node recipes of docs/guide/farm-recipes.md on two workers, and compares
+# recipes: runs the Go, Python and Node recipes of docs/guide/farm.md on two workers, and compares
 # their test results and coverage with local runs.
 step_recipes() {
 	need_npm && need lcov lcov || return 0

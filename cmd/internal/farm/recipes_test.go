@@ -1,6 +1,6 @@
 //go:build long && unix
 
-// These tests run the recipes of docs/guide/farm-recipes.md as printed, on two workers, and compare their
+// These tests run the recipes of docs/guide/farm.md as printed, on two workers, and compare their
 // JUnit reports and merged coverage with those of a local run. They need git, gotestsum, Python with venv,
 // setuptools, wheel, pytest and coverage, Node with npm, and lcov. Run them with .ci/run recipes.
 
@@ -174,8 +174,8 @@ func TestRecipeKeepsWorkersFromConfiguringCoverage(t *testing.T) {
 
 // recipe returns the two blocks in a section of the guide, changed to use a private beacon port.
 func recipe(t *testing.T, section string) (serve, call string) {
-	guide, err := os.ReadFile("../../../docs/guide/farm-recipes.md")
-	blocks := regexp.MustCompile("(?s)\n## " + section + "\n.*?```shell\n(.*?)```.*?```shell\n(.*?)```").FindStringSubmatch(string(guide))
+	guide, err := os.ReadFile("../../../docs/guide/farm.md")
+	blocks := regexp.MustCompile("(?s)\n### " + section + "\n.*?```shell\n(.*?)```.*?```shell\n(.*?)```").FindStringSubmatch(string(guide))
 	if blocks == nil {
 		t.Fatalf("no recipe for %s: %v", section, err)
 	}

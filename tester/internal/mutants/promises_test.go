@@ -2,7 +2,7 @@
 
 package mutants
 
-// sessions are about "Beyond RFC 36" in docs/protocols/zre.md.
+// sessions are about the rules for sessions that go beyond RFC 36.
 var sessions = []mutant{
 	{
 		"second-hello-quiet", "a second HELLO ends the previous session", "Engine.endReplacedSession",

@@ -28,6 +28,9 @@ const (
 	drainInterval = 10 * time.Millisecond
 )
 
+const incompleteWarning = "warning: the broker may not have sent all retained values, so some may be missing or outdated on the mesh: " +
+	"raise its queue limit (for Mosquitto, max_queued_messages) above their number, and let the bridge read and write its status topic"
+
 // connectBackoff is the delay between attempts to connect.
 var connectBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: 5 * time.Second}
 
@@ -205,9 +208,10 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 func (b *bridge) tick(ctx, importing context.Context, delivery *lifecycle.Delivery) {
 	for clock.Sleep(ctx, tickInterval) == nil {
 		var (
-			drops     []engine.Drop
-			isStarted bool
-			senior    string
+			drops        []engine.Drop
+			isStarted    bool
+			isIncomplete bool
+			senior       string
 		)
 		lost := 0
 		if importing.Err() == nil {
@@ -220,9 +224,13 @@ func (b *bridge) tick(ctx, importing context.Context, delivery *lifecycle.Delive
 			e.Tick(b.now())
 			drops = e.TakeDrops(b.now())
 			isStarted = e.IsStarted()
+			isIncomplete = e.TakeIncomplete()
 			senior = e.Senior()
 		})
 		b.reportDrops(drops)
+		if isIncomplete {
+			b.warn(incompleteWarning)
+		}
 		if isStarted {
 			b.reportRole(senior)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/eclipse/paho.golang/packets"
 	"github.com/eclipse/paho.golang/paho/log"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -85,7 +87,14 @@ func (c timedConn) Write(p []byte) (written int, err error) {
 
 // pinger sends pings, and leaves it to timedConn to notice missing answers. Paho's own pinger closes
 // the connection if an answer is queued behind a large message on a slow link.
-type pinger struct{}
+type pinger struct {
+	answered chan struct{} // signaled for each answer
+}
+
+func ping(conn net.Conn) error {
+	_, err := packets.NewControlPacket(packets.PINGREQ).WriteTo(conn)
+	return err
+}
 
 // Run implements paho.Pinger. seconds is the keep-alive time, which the broker may have changed.
 func (pinger) Run(ctx context.Context, conn net.Conn, seconds uint16) error {
@@ -100,7 +109,7 @@ func (pinger) Run(ctx context.Context, conn net.Conn, seconds uint16) error {
 			return nil
 		case <-ticker.C:
 		}
-		if _, err := packets.NewControlPacket(packets.PINGREQ).WriteTo(conn); err != nil {
+		if err := ping(conn); err != nil {
 			return err
 		}
 	}
@@ -108,5 +117,5 @@ func (pinger) Run(ctx context.Context, conn net.Conn, seconds uint16) error {
 
 func (pinger) PacketSent()         {}
 func (pinger) PacketReceived()     {}
-func (pinger) PingResp()           {}
+func (p pinger) PingResp()         { clock.Wake(p.answered) }
 func (pinger) SetDebug(log.Logger) {}

@@ -4,6 +4,7 @@ import (
 	"net"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/eclipse/paho.golang/packets"
 
@@ -18,12 +19,13 @@ type fakeBroker struct {
 	accepted int
 }
 
-// fakeConn is a connection of a bridge. It answers nothing unless the test does.
+// fakeConn is a connection of a bridge. It answers only pings, and leaves the rest to the test.
 type fakeConn struct {
 	record[*packets.ControlPacket] // ends with an empty packet
 	t                              *testing.T
 	conn                           net.Conn
 	taken                          int
+	pings                          record[time.Time]
 }
 
 func newFakeBroker(t *testing.T) *fakeBroker {
@@ -58,6 +60,11 @@ func (c *fakeConn) read() {
 		if err != nil {
 			c.add(&packets.ControlPacket{})
 			return
+		}
+		if p.Type == packets.PINGREQ {
+			c.pings.add(time.Now())
+			packets.NewControlPacket(packets.PINGRESP).WriteTo(c.conn)
+			continue
 		}
 		c.add(p)
 		if p.Type == packets.DISCONNECT {

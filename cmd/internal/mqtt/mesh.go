@@ -4,23 +4,15 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// mapSyncTime is how long a map that opened without a complete source is given to synchronize with
-// the first one that appears.
-const mapSyncTime = 2 * time.Second
 
 // observe runs under the node's mutex.
 func (b *bridge) observe(ev *zyre.Event) {
@@ -165,47 +157,20 @@ func (b *bridge) readMap(ctx context.Context, name string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lifecycle.CloseInTime(m)) }()
-	isSynchronized := b.hasSource(name)
-	ctx, cancel := context.WithCancel(ctx)
-	var waiter sync.WaitGroup
-	defer waiter.Wait()
-	defer cancel()
+	isRemoved := func(key string, v engine.Version) bool { return m.IsRemoved(key, shared.Version(v)) }
 	for change, err := range m.Watch(ctx, "") {
 		switch {
 		case err != nil:
 			return err
 		case change.Ready:
-			waiter.Go(func() { b.completeMap(ctx, name, isSynchronized) })
+			b.update(func(e *engine.Engine) { e.MapOpened(name, isRemoved) })
 		case change.New == nil:
 			b.update(func(e *engine.Engine) { e.DeleteKey(name, change.Key) })
 		default:
-			b.update(func(e *engine.Engine) { e.SetKey(name, change.Key, change.New.Value) })
+			// If the key has changed again, the next change corrects the version.
+			version := engine.Version(m.Version(change.Key))
+			b.update(func(e *engine.Engine) { e.SetKey(name, change.Key, change.New.Value, version) })
 		}
 	}
 	return nil
-}
-
-// completeMap tells the engine once it has all keys of a map. A bridge that starts before the map's
-// keeper has an empty replica, and must not clear the broker's topics because of that.
-func (b *bridge) completeMap(ctx context.Context, name string, isSynchronized bool) {
-	for !isSynchronized {
-		hadSource := b.hasSource(name)
-		if clock.Sleep(ctx, mapSyncTime) != nil {
-			return
-		}
-		isSynchronized = hadSource && b.hasSource(name)
-	}
-	b.update(func(e *engine.Engine) { e.MapComplete(name) })
-}
-
-// hasSource reports whether a peer that may supply all keys of a map is a member of it. Other bridges
-// do not count, because their replicas may be just as empty.
-func (b *bridge) hasSource(name string) bool {
-	guard := hooks.Guard(b.node)
-	for _, p := range b.node.PeersByGroup(naming.MapGroup + name) {
-		if p.Headers[Header] == "" && guard.Policy().OnMap(guard.Key(p.ID), name).Keeps() {
-			return true
-		}
-	}
-	return false
 }

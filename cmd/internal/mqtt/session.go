@@ -3,8 +3,8 @@ package mqtt
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"math"
 	"sync/atomic"
@@ -25,6 +25,9 @@ const (
 	// importWindow is the maximum number of imports that the broker may send without an acknowledgment. It is
 	// large because brokers silently drop what does not fit into a short queue behind it.
 	importWindow = 16384
+	// valuesWindow replaces importWindow if stored values are imported, because a broker queues all of them at
+	// once. It is the maximum that MQTT allows.
+	valuesWindow = math.MaxUint16
 	// maxImportPacket is the size of the largest packet that the broker may send.
 	maxImportPacket = 16 << 20
 )
@@ -35,6 +38,8 @@ type session struct {
 	conn   *brokerConn
 	state  *state.State
 	client *paho.Client
+	pinger pinger
+	marker string     // the value of markerProperty
 	ended  chan error // receives why the connection has ended
 
 	connack *paho.Connack
@@ -81,10 +86,12 @@ func (b *bridge) openSession(ctx context.Context, wantsNew bool) (*session, erro
 	// The engine resends what is unacknowledged, even if the broker has lost the session. Paho
 	// would not, so its state is not kept between connections.
 	s := &session{bridge: b, conn: newBrokerConn(conn), state: state.NewInMemory(), ended: make(chan error, 1), connectDone: make(chan struct{})}
+	s.pinger.answered = make(chan struct{}, 1)
+	s.marker = rand.Text()
 	s.client = paho.NewClient(paho.ClientConfig{
 		Conn:               s.conn,
 		Session:            acknowledger{s.state, &b.isStopping},
-		PingHandler:        pinger{},
+		PingHandler:        s.pinger,
 		PacketTimeout:      connectTimeout,
 		OnPublishReceived:  []func(paho.PublishReceived) (bool, error){s.receive},
 		OnClientError:      s.end,
@@ -113,6 +120,10 @@ func (b *bridge) connectPacket() (*paho.Connect, error) {
 		return nil, err
 	}
 	will := b.engine.LastWill()
+	window := uint16(importWindow)
+	if len(b.cfg.ImportRetained) > 0 {
+		window = valuesWindow
+	}
 	return &paho.Connect{
 		// Every broker must accept 23 letters and digits.
 		ClientID:       cmp.Or(broker.ClientID, "zyre"+b.id[:19]),
@@ -126,7 +137,7 @@ func (b *bridge) connectPacket() (*paho.Connect, error) {
 		WillProperties: &paho.WillProperties{User: paho.UserPropertiesFromPacketUser(b.marks(will))},
 		Properties: &paho.ConnectProperties{
 			SessionExpiryInterval: new(uint32(sessionExpiry)),
-			ReceiveMaximum:        new(uint16(importWindow)),
+			ReceiveMaximum:        &window,
 			MaximumPacketSize:     new(uint32(maxImportPacket)),
 			RequestProblemInfo:    true,
 		},
@@ -138,6 +149,9 @@ func (b *bridge) marks(m engine.Message) []packets.User {
 	marks := []packets.User{{Key: engine.BridgeProperty, Value: b.id}}
 	if key := m.PrefixProperty(); key != "" {
 		marks = append(marks, packets.User{Key: key, Value: b.cfg.Prefix})
+	}
+	if version := m.Version.String(); version != "" {
+		marks = append(marks, packets.User{Key: engine.VersionProperty, Value: version})
 	}
 	return marks
 }
@@ -168,62 +182,6 @@ func (s *session) begin(ctx context.Context) error {
 	return nil
 }
 
-func (s *session) subscribe(ctx context.Context) error {
-	for i, subscription := range s.engine.Subscriptions(s.connack.Properties.SubIDAvailable) {
-		if err := s.subscribeForImports(ctx, subscription, i+1); err != nil {
-			return err
-		}
-	}
-	// With QoS 0, the retained topics do not displace imports from the broker's queue.
-	for _, filter := range s.engine.StateFilters() {
-		err := s.subscribeTo(ctx, paho.SubscribeOptions{Topic: filter, NoLocal: true, RetainAsPublished: true}, nil)
-		if errors.As(err, new(refusal)) {
-			s.warn(err.Error() + "; without it, stale retained topics and other bridges are not detected")
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *session) subscribeForImports(ctx context.Context, subscription engine.Subscription, id int) error {
-	options := paho.SubscribeOptions{Topic: subscription.Filter, QoS: 1, NoLocal: true, RetainAsPublished: true}
-	if !subscription.WantsStored {
-		// A stored command would run again after each reconnect.
-		const withoutStored = 2
-		options.RetainHandling = withoutStored
-	}
-	properties := &paho.SubscribeProperties{}
-	if s.connack.Properties.SubIDAvailable {
-		properties.SubscriptionIdentifier = &id
-	}
-	err := s.subscribeTo(ctx, options, properties)
-	if subscription.Parts == nil || !errors.As(err, new(refusal)) {
-		return err
-	}
-	s.warn(err.Error() + "; subscribing to each overlapping filter instead, so a message that matches several may be imported twice")
-	for _, options.Topic = range subscription.Parts {
-		if err := s.subscribeTo(ctx, options, properties); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *session) subscribeTo(ctx context.Context, options paho.SubscribeOptions, properties *paho.SubscribeProperties) error {
-	answer, err := s.client.Subscribe(ctx, &paho.Subscribe{Subscriptions: []paho.SubscribeOptions{options}, Properties: properties})
-	switch {
-	case err == nil:
-		return nil
-	case answer != nil:
-		reason := reasonText(answer.Reasons[0], (&packets.Suback{Reasons: answer.Reasons}).Reason(0))
-		return refusal{fmt.Errorf("the broker refused the subscription to %s: %s", options.Topic, reason)}
-	case errors.Is(err, paho.ErrInvalidArguments):
-		return refusal{err}
-	}
-	return fmt.Errorf("cannot subscribe to %s: %w", options.Topic, err)
-}
-
 // receive passes a message to the engine. Paho acknowledges it afterwards.
 func (s *session) receive(received paho.PublishReceived) (bool, error) {
 	<-s.connectDone
@@ -231,8 +189,13 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 		return true, nil
 	}
 	p := received.Packet
+	if p.Retain && p.Properties.User.Get(markerProperty) == s.marker {
+		s.update(func(e *engine.Engine) { e.MarkerArrived(p.QoS > 0) })
+		return true, nil
+	}
+	version := engine.ParseVersion(p.Properties.User.Get(engine.VersionProperty))
 	in := engine.Incoming{
-		Message: engine.Message{Topic: p.Topic, Payload: p.Payload, Retain: p.Retain},
+		Message: engine.Message{Topic: p.Topic, Payload: p.Payload, Retain: p.Retain, Version: version},
 		Bridge:  p.Properties.User.Get(engine.BridgeProperty),
 		State:   p.Properties.User.Get(engine.StateProperty),
 		Prefix:  p.Properties.User.Get(engine.ValueProperty),

@@ -4,21 +4,22 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/eclipse/paho.golang/packets"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -158,47 +159,52 @@ func TestLeftoverSessionAndLimitedBroker(t *testing.T) {
 	c.send(&packets.Publish{Topic: "live", Retain: true})
 	d.want(t, "live ")
 	equal(t, d.all(), "live ")
-	c.await(t, 1, func(p *packets.ControlPacket) bool { return p.Type == packets.PINGREQ })
+	c.pings.await(t, 2, func(time.Time) bool { return true }) // The first one follows the subscription.
 	broker.listener.Close()
 	c.conn.Close()
 	bridge.want("DISCONNECTED", "the broker closed the connection")
 }
 
-func TestStaleKeysWaitForAMemberOfTheMap(t *testing.T) {
+func TestTheVersionOfAKeyIsStoredAtTheBroker(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	broker := newFakeBroker(t)
 	m := newMesh(t)
-	bridge := m.bridge("gw", configFor(broker.url(), engine.Profile{Maps: []string{"cfg"}}))
+	m.bridge("gw", configFor(broker.url(), engine.Profile{Maps: []string{"cfg"}}))
 	c, _ := broker.accept(packets.Connack{})
 	c.suback(0, 0)
-	marks := &packets.Properties{User: []packets.User{{Key: "zyre-bridge", Value: "EARLIER"}, {Key: "zyre-state", Value: "zyre"}}}
-	c.send(&packets.Publish{Topic: "cfg/stale", Payload: []byte("1"), Retain: true, Properties: marks})
-	c.ack(online)
-	bridge.want("ACTING", "")
-	settings := openMap(t, m.start(zyre.Config{Name: "keeper"}), "cfg")
-	c.ack("zyre/nodes/keeper online", "cfg/stale ")
-	check.NoError(t, settings.Set(t.Context(), "k", []byte("1")))
-	c.ack("cfg/k 1")
+	for topic, version := range map[string]string{"cfg/unknown": "stamp=1 ttl=0 bound=false", "cfg/left": "stamp=1 ttl=0 bound=true"} {
+		marks := []packets.User{{Key: "zyre-bridge", Value: "EARLIER"}, {Key: "zyre-state", Value: "zyre"}, {Key: "zyre-version", Value: version}}
+		c.send(&packets.Publish{Topic: topic, Payload: []byte("1"), Retain: true, Properties: &packets.Properties{User: marks}})
+	}
+	c.ack(online, "cfg/left ")
+	settings := openMap(t, m.start(zyre.Config{Name: "member"}), "cfg")
+	c.ack("zyre/nodes/member online")
+	check.NoError(t, settings.Set(t.Context(), "k", []byte("1"), shared.TTL(time.Hour)))
+	version := fmt.Sprintf("stamp=%x ttl=3600000 bound=false", settings.Version("k").Stamp)
+	equal(t, c.answer("cfg/k 1", 0).Properties.User[2:], packets.User{Key: "zyre-version", Value: version})
 	check.NoError(t, settings.Delete(t.Context(), "k"))
 	c.ack("cfg/k ")
 }
 
-func TestOnlyKeepersAreSourcesOfAMap(t *testing.T) {
+func TestARefusedMarkerDoesNotStopImports(t *testing.T) {
 	t.Parallel()
-	members := meshtest.NewRoster(t, "keeper keep cfg\nother keep cfg\nsensor write cfg/*\n", "gw", "keeper", "other", "sensor")
-	m := newMesh(t)
-	b := &bridge{node: m.start(members.Config("gw"))}
-	for i, name := range []string{"sensor", "other", "keeper"} {
-		cfg := members.Config(name)
-		if name == "other" {
-			cfg.Headers = map[string]string{Header: engine.Profile{}.Header()}
-		}
-		check.NoError(t, m.start(cfg).Join(naming.MapGroup+"cfg"))
-		_, err := b.node.WaitGroup(t.Context(), naming.MapGroup+"cfg", i+1)
-		check.NoError(t, err)
-		equal(t, []bool{b.hasSource("cfg")}, name == "keeper")
-	}
+	broker := newFakeBroker(t)
+	bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{ImportRetained: []string{"v/#"}}))
+	c, request := broker.accept(packets.Connack{})
+	equal(t, []uint16{*request.Properties.ReceiveMaximum}, 65535)
+	c.suback(0)
+	c.answer(online, packets.PubackNotAuthorized)
+	subscribe := expect[*packets.Subscribe](c)
+	equal(t, subscribe.Subscriptions, packets.SubOptions{Topic: "v/#", QoS: 1, NoLocal: true, RetainAsPublished: true},
+		packets.SubOptions{Topic: "zyre/bridges/gw"}, packets.SubOptions{Topic: "zyre/bridges/gw/#", QoS: 1})
+	const refused = packets.SubackNotauthorized
+	c.send(&packets.Suback{PacketID: subscribe.PacketID, Reasons: []byte{1, refused, refused}, Properties: &packets.Properties{}})
+	unsubscribe := expect[*packets.Unsubscribe](c)
+	equal(t, unsubscribe.Topics, "zyre/bridges/gw", "zyre/bridges/gw/#")
+	c.send(&packets.Unsuback{PacketID: unsubscribe.PacketID, Reasons: []byte{refused, refused}, Properties: &packets.Properties{}})
+	bridge.want("CONNECTED", "")
+	c.ack(online)
 }
 
 func TestErrorsAreExplained(t *testing.T) {

@@ -230,3 +230,35 @@ func TestValuesBetweenSites(t *testing.T) {
 		})
 	}
 }
+
+// fill stores count values with QoS 1.
+func (c *client) fill(count, size int) {
+	for i := range count {
+		c.retain("v/"+number(i), strings.Repeat("x", size))
+	}
+}
+
+func TestStoredValuesAreCompleteOrReported(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		count, size int
+		settings    []string
+		isComplete  bool
+	}{
+		"beyond the ordinary window": {importWindow + 1500, 1, nil, true},
+		"beyond the broker's queue":  {100, 100, []string{"max_inflight_bytes 1000", "max_queued_bytes 1000", "max_queued_messages 0"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			broker := newMosquitto(t, c.settings...).start()
+			broker.client("app", "none").fill(c.count, c.size)
+			m := newMesh(t)
+			bridge := m.bridge("gateway", configFor(broker.url(), engine.Profile{ImportRetained: []string{"v/#"}}))
+			if !c.isComplete {
+				bridge.want("WARNING", "may not have sent all retained values")
+				return
+			}
+			m.device(zyre.Config{}, "v/#").await(t, c.count, func(string) bool { return true })
+		})
+	}
+}

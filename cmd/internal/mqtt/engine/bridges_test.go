@@ -20,8 +20,8 @@ func TestProfileHeader(t *testing.T) {
 func TestOlderBridgeForwardsUntilItLeaves(t *testing.T) {
 	h := newHarness(t)
 	h.Entered("OLD", "key", "old", senior.Header())
-	h.SetKey("m", "k", []byte("1"))
-	h.MapComplete("m")
+	h.SetKey("m", "k", []byte("1"), Version{})
+	h.MapOpened("m", allRemoved)
 	h.mesh("s/a=1", "a=1")
 	h.connect()
 	h.broker("t/s=1", "t/a=1")
@@ -75,7 +75,7 @@ func TestSeniority(t *testing.T) {
 		h.state(c.id, "!zyre/bridges/other=online")
 		h.Entered(c.id, "key", "other", Profile{Started: c.started}.Header())
 		equal(t, []string{h.Senior()}, c.want)
-		h.SetKey("m", "k", []byte("1"))
+		h.SetKey("m", "k", []byte("1"), Version{})
 		if sent := h.send(); !slices.Contains(sent, "!m/k=1") {
 			t.Errorf("a map that no other bridge has is not published: %q", sent)
 		}

@@ -49,6 +49,7 @@ type Message struct {
 	// IsWithdrawal marks an import that makes the node stop retaining the topic. Unlike a clear, it is
 	// not sent to subscribers, because another node has the current value.
 	IsWithdrawal bool
+	Version      Version // set for the value of a key
 }
 
 func (m Message) isState() bool { return m.Retain && !m.IsValue }
@@ -81,16 +82,17 @@ type Incoming struct {
 
 // The MQTT user properties that mark what a bridge publishes.
 const (
-	BridgeProperty = "zyre-bridge" // on every message: the bridge's node ID
-	StateProperty  = "zyre-state"  // on state: the bridge's prefix
-	ValueProperty  = "zyre-value"  // on values: the bridge's prefix
+	BridgeProperty  = "zyre-bridge"  // on every message: the bridge's node ID
+	StateProperty   = "zyre-state"   // on state: the bridge's prefix
+	ValueProperty   = "zyre-value"   // on values: the bridge's prefix
+	VersionProperty = "zyre-version" // on the value of a key: its Version
 )
 
 // Engine is the state of one bridge. After any input, the driver calls NextExport and NextImport. It
 // also calls Tick and TakeDrops a few times per second.
 //
 // It is not safe for concurrent use, except for the methods that depend only on its Config:
-// Subscriptions, StateFilters, IsStateTopic and LastWill.
+// Subscriptions, StateFilters, IsStateTopic, Status and LastWill.
 type Engine struct {
 	cfg      Config
 	bridges  bridges
@@ -128,13 +130,14 @@ func New(cfg Config) *Engine {
 	e.bridges.online = map[string]bool{}
 	e.bridges.holders = map[string]string{}
 	e.retained = retained{
-		wanted:   map[string]*entry{},
-		stored:   map[string]storedTopic{},
-		isDirty:  map[string]bool{},
-		nodes:    map[string]int{},
-		complete: map[string]bool{},
+		wanted:    map[string]*entry{},
+		stored:    map[string]storedTopic{},
+		isDirty:   map[string]bool{},
+		nodes:     map[string]int{},
+		isRemoved: map[string]func(string, Version) bool{},
 	}
-	e.want(e.statusTopic(), []byte(online))
+	e.want(e.statusTopic(), []byte(online), Version{})
+	e.beginResync()
 	return e
 }
 
@@ -287,7 +290,7 @@ func (e *Engine) Tick(now mono.Time) {
 	if !e.isStarted || !e.isSettled {
 		return
 	}
-	e.correct()
+	e.correct(now)
 	e.finishResync(now)
 	if e.needsReview {
 		e.needsReview = false

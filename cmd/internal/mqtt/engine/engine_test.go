@@ -184,7 +184,7 @@ func TestDropsAreReportedAtALimitedRate(t *testing.T) {
 
 	h.Drop(Export, "d", "why", 1)
 	h.mesh("a=1")
-	h.SetKey("m", "k", []byte("1"))
+	h.SetKey("m", "k", []byte("1"), Version{})
 	h.send()
 	h.mesh("b=1")
 	h.broker("t/a=1")

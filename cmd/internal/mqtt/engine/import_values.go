@@ -18,6 +18,30 @@ type resync struct {
 	isActive   bool
 	hasMoved   bool // a value has been confirmed since the last tick
 	progressAt mono.Time
+	isOver     bool // the broker has stopped sending stored values
+
+	directMarkers    int // listings whose first marker has arrived
+	completeListings int // those whose second one has followed
+	needsWarning     bool
+}
+
+// MarkerArrived records a marker, which the broker sends after the stored messages of a subscription unless it has
+// dropped some. Each subscription with WantsStored has a direct marker, and then a queued one. Before a direct
+// marker, a queued one is just a stored message that the filter matches.
+func (e *Engine) MarkerArrived(isQueued bool) {
+	r := &e.resync
+	if !isQueued {
+		r.directMarkers++
+	} else if r.completeListings < r.directMarkers {
+		r.completeListings++
+	}
+}
+
+// TakeIncomplete reports, once for each connection, that the broker may not have sent all its stored values.
+func (e *Engine) TakeIncomplete() bool {
+	needsWarning := e.resync.needsWarning
+	e.resync.needsWarning = false
+	return needsWarning
 }
 
 // importValue handles a retained message that matches a filter of ImportRetained.
@@ -99,7 +123,7 @@ func (e *Engine) reviewImports() {
 	}
 }
 
-// beginResync is called when a connection has ended.
+// beginResync prepares for the next connection.
 func (e *Engine) beginResync() {
 	for _, v := range e.imports.values.byTopic { // in any order
 		v.isUnconfirmed = true
@@ -114,14 +138,20 @@ func (e *Engine) finishResync(now mono.Time) {
 		r.hasMoved = false
 		r.progressAt = now
 	}
-	if !r.isActive || now.Sub(r.progressAt) < resyncTime {
+	if r.isOver || now.Sub(r.progressAt) < resyncTime {
 		return
 	}
+	r.isOver = true
 	r.isActive = false
+	isComplete := r.completeListings >= len(broadest(e.cfg.ImportRetained))
+	r.needsWarning = !isComplete
 	table := &e.imports.values
 	for _, v := range e.imports.review() {
 		switch {
 		case !v.isUnconfirmed:
+		case !isComplete: // The broker may still have it.
+			v.isUnconfirmed = false
+			e.needsReview = true
 		case v.stage == held:
 			table.forget(v.Topic)
 		case !v.isClear():

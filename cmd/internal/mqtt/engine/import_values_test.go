@@ -56,6 +56,10 @@ func TestAReconnectImportsOnlyTheDifferences(t *testing.T) {
 	h.Disconnected()
 	h.pass(2 * resyncTime)
 	h.broker("!far/changed=2", "!far/same=1", "!far/changed=2")
+	for range valueProfile.ImportRetained {
+		h.MarkerArrived(false)
+		h.MarkerArrived(true)
+	}
 	h.settle()
 	h.pass(resyncTime - 1)
 	h.broker("!far/slow=1")
@@ -137,4 +141,45 @@ func TestAnExpiryDoesNotClearTheValueOfANode(t *testing.T) {
 	h.pass(time.Minute)
 	h.wantImports()
 	equal(t, []int{len(h.imports.values.byTopic)}, 0)
+}
+
+func TestValuesAreKeptUnlessEveryListingIsComplete(t *testing.T) {
+	// The profile has two listings. Each letter is a direct or a queued marker.
+	for markers, isComplete := range map[string]bool{"dqdq": true, "ddqq": true, "qdqqdq": true, "": false, "dq": false, "ddq": false, "qdq": false, "dqqd": false} {
+		h := withValues(t).settle()
+		h.broker("!far/a=1")
+		h.wantImports("!far/a=1")
+		h.Disconnected()
+		for _, letter := range markers {
+			h.MarkerArrived(letter == 'q')
+		}
+		h.settle().pass(resyncTime - 1)
+		equal(t, []bool{h.TakeIncomplete()}, false)
+		h.pass(1)
+		equal(t, []bool{h.TakeIncomplete()}, !isComplete)
+		if isComplete {
+			h.wantImports("!far/a=")
+		}
+		h.pass(time.Hour)
+		h.wantImports()
+		equal(t, []bool{h.TakeIncomplete()}, false)
+	}
+}
+
+func TestOnlyABridgeThatImportsValuesWarnsOfItsFirstListing(t *testing.T) {
+	for h, want := range map[*harness]bool{withValues(t): true, newHarness(t): false} {
+		h.settle().pass(resyncTime)
+		equal(t, []bool{h.TakeIncomplete()}, want)
+	}
+}
+
+func TestATakeoverImportsTheValuesThatAnIncompleteListingOmits(t *testing.T) {
+	h := withValues(t).settle()
+	h.addSenior(valueProfile)
+	h.broker("!far/a=1")
+	h.Disconnected()
+	h.Exited("OLD", "old")
+	h.settle().wantImports()
+	h.pass(resyncTime)
+	h.wantImports("!far/a=1")
 }

@@ -39,6 +39,9 @@ func (e *Engine) NextExport() (Message, bool) {
 			break
 		}
 		if e.packetSize(m.Message) > o.maxPacket {
+			m.Version = Version{} // The value matters more.
+		}
+		if e.packetSize(m.Message) > o.maxPacket {
 			e.Drop(Export, m.Topic, fmt.Sprintf("the broker's maximum packet size is %d bytes", o.maxPacket), 1)
 			e.abandon(m)
 			// A subscriber must not take an earlier value for the current one.
@@ -151,6 +154,9 @@ func (e *Engine) packetSize(m Message) int {
 	properties := propertySize + len(BridgeProperty) + len(e.cfg.ID)
 	if key := m.PrefixProperty(); key != "" {
 		properties += propertySize + len(key) + len(e.cfg.Prefix)
+	}
+	if version := m.Version.String(); version != "" {
+		properties += propertySize + len(VersionProperty) + len(version)
 	}
 	body := lengthSize + len(m.Topic) + packetIDSize + varintSize(properties) + properties + len(m.Payload)
 	return 1 + varintSize(body) + body

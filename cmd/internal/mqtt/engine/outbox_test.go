@@ -40,7 +40,7 @@ func TestMessageThatEndsConnectionsIsDropped(t *testing.T) {
 	for _, poison := range []string{"m/k=bad", "!m/k=bad"} {
 		h := started(t)
 		if m := parse(poison); m.Retain {
-			h.SetKey("m", "k", m.Payload)
+			h.SetKey("m", "k", m.Payload, Version{})
 		} else {
 			h.mesh(poison)
 		}
@@ -57,16 +57,16 @@ func TestMessageThatEndsConnectionsIsDropped(t *testing.T) {
 			h.Acknowledged("")
 		}
 		h.wantExports(status)
-		h.SetKey("m", "k", []byte("good"))
+		h.SetKey("m", "k", []byte("good"), Version{})
 		h.wantExports("!m/k=good")
 	}
 }
 
 func TestARefusedValueClearsItsTopic(t *testing.T) {
 	h := started(t)
-	h.SetKey("m", "k", []byte("1"))
+	h.SetKey("m", "k", []byte("1"), Version{})
 	h.send()
-	h.SetKey("m", "k", []byte("2"))
+	h.SetKey("m", "k", []byte("2"), Version{})
 	h.send()
 	h.Acknowledged("quota exceeded")
 	equal(t, h.send()) // A clear would remove the newer value.
@@ -85,9 +85,9 @@ func TestMaximumPacketSize(t *testing.T) {
 	x := strings.Repeat("x", 100)
 	h.mesh("a="+x[:75], "b="+x[:74])
 	h.wantExports("b=" + x[:74])
-	h.SetKey("m", "a", []byte(x[:54]))
-	h.SetKey("m", "b", []byte(x[:53]))
-	h.SetKey("m", x, nil)
+	h.SetKey("m", "a", []byte(x[:54]), Version{})
+	h.SetKey("m", "b", []byte(x[:53]), Version{})
+	h.SetKey("m", x, nil, Version{})
 	h.wantExports("!m/a=", "!m/b="+x[:53])
 	h.wantDrops("export 3 m/" + x + ": the broker's maximum packet size is 100 bytes")
 	equal(t, []int{varintSize(127), varintSize(128), varintSize(16383), varintSize(16384)}, 1, 2, 2, 3)
@@ -97,7 +97,7 @@ func TestKeysAndMessagesAlternate(t *testing.T) {
 	h := started(t)
 	h.outbox.isStateTurn = false
 	h.mesh("a=1", "a=2")
-	h.SetKey("m", "a", []byte("1"))
-	h.SetKey("m", "b", []byte("2"))
+	h.SetKey("m", "a", []byte("1"), Version{})
+	h.SetKey("m", "b", []byte("2"), Version{})
 	h.wantExports("!m/a=1", "a=1", "!m/b=2", "a=2")
 }

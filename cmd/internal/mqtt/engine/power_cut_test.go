@@ -93,7 +93,7 @@ func (w *stateWorld) announce(topic string) {
 	if name, isNode := strings.CutPrefix(topic, "zyre/nodes/"); isNode {
 		w.Entered(name, "key", name, "")
 	} else {
-		w.SetKey("m", strings.TrimPrefix(topic, "m/"), []byte(w.truth[topic]))
+		w.SetKey("m", strings.TrimPrefix(topic, "m/"), []byte(w.truth[topic]), Version{})
 	}
 }
 
@@ -105,7 +105,7 @@ func (w *stateWorld) boot(id string) {
 	for _, topic := range sortedKeys(w.truth) {
 		w.announce(topic)
 	}
-	w.MapComplete("m")
+	w.MapOpened("m", allRemoved)
 	w.subscribe()
 }
 

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // The payloads of the presence and status topics.
@@ -21,13 +23,15 @@ const maxTopics = 1 << 20
 // entry is the value that a retained topic should have.
 type entry struct {
 	value       []byte
-	isAbandoned bool // the broker disconnects on this value, so it is not sent again
-	isAltered   bool // another client has overwritten it
+	version     Version // zero unless it is a key
+	isAbandoned bool    // the broker disconnects on this value, so it is not sent again
+	isAltered   bool    // another client has overwritten it
 }
 
 // storedTopic is a retained topic at the broker that a bridge with the same prefix has written.
 type storedTopic struct {
-	writer string
+	writer  string
+	version Version
 	// isSwept limits corrections to one per connection, so that two bridges that disagree cannot
 	// keep overwriting each other.
 	isSwept bool
@@ -40,10 +44,12 @@ type retained struct {
 	stored     map[string]storedTopic // as seen on this connection
 	dirty      []string               // topics to publish, oldest first
 	isDirty    map[string]bool
-	altered    []string        // topics to restore at the next tick
-	needsSweep bool            // stored may contain stale topics
-	nodes      map[string]int  // by name: how many nodes have it
-	complete   map[string]bool // by name: maps of which a missing key is known to be deleted
+	altered    []string       // topics to restore at the next tick
+	needsSweep bool           // stored may contain stale topics
+	nodes      map[string]int // by name: how many nodes have it
+	recheckAt  mono.Time      // when to sweep again for keys that were unknown
+
+	isRemoved map[string]func(key string, v Version) bool // by name: see MapOpened
 }
 
 func (e *Engine) nodesRoot() string   { return e.cfg.Prefix + "/nodes/" }
@@ -51,6 +57,11 @@ func (e *Engine) bridgesRoot() string { return e.cfg.Prefix + "/bridges/" }
 
 // statusTopic returns the retained topic that is online while the bridge is connected.
 func (e *Engine) statusTopic() string { return e.bridgesRoot() + escapeLevel(e.cfg.Name) }
+
+// Status returns the message that the bridge publishes when it has connected.
+func (e *Engine) Status() Message {
+	return Message{Topic: e.statusTopic(), Payload: []byte(online), Retain: true}
+}
 
 // LastWill returns the message that the broker is to publish when the connection ends.
 func (e *Engine) LastWill() Message {
@@ -73,38 +84,20 @@ func (e *Engine) countNode(name string, change int) {
 	topic := e.nodesRoot() + escapeLevel(name)
 	r.nodes[name] += change
 	if r.nodes[name] > 0 {
-		e.want(topic, []byte(online))
+		e.want(topic, []byte(online), Version{})
 		return
 	}
 	delete(r.nodes, name)
 	e.remove(topic)
 }
 
-// SetKey records the value of a key in a map. The engine keeps the value.
-func (e *Engine) SetKey(name, key string, value []byte) {
-	topic := name + "/" + key
-	if err := CheckTopic(topic); err != nil {
-		e.Drop(Export, topic, err.Error(), 1)
+// want sets the value of a topic. A write that only renews a key is not published, because subscribers need no repeats.
+func (e *Engine) want(topic string, value []byte, version Version) {
+	if old := e.retained.wanted[topic]; old != nil && bytes.Equal(old.value, value) && old.version.hasLifetimeOf(version) {
+		old.version = version
 		return
 	}
-	e.want(topic, value)
-}
-
-// DeleteKey records that a key of a map no longer exists.
-func (e *Engine) DeleteKey(name, key string) { e.remove(name + "/" + key) }
-
-// MapComplete records that SetKey has been called for every key of a map. Only then are retained
-// topics of other keys cleared.
-func (e *Engine) MapComplete(name string) {
-	e.retained.complete[name] = true
-	e.retained.needsSweep = true
-}
-
-func (e *Engine) want(topic string, value []byte) {
-	if old := e.retained.wanted[topic]; old != nil && bytes.Equal(old.value, value) {
-		return
-	}
-	e.retained.wanted[topic] = &entry{value: value}
+	e.retained.wanted[topic] = &entry{value: value, version: version}
 	e.markDirty(topic)
 }
 
@@ -148,15 +141,16 @@ func (e *Engine) maintains(topic string) bool {
 	return e.isStarted && !e.hasSenior(func(p *Profile) bool { return slices.Contains(p.Maps, name) })
 }
 
-// payloadOf returns what a retained topic should contain. An empty payload clears the topic.
-func (e *Engine) payloadOf(topic string) []byte {
+// stateOf returns what a retained topic should contain. An empty payload clears the topic.
+func (e *Engine) stateOf(topic string) Message {
+	m := Message{Topic: topic, Retain: true}
 	if wanted := e.retained.wanted[topic]; wanted != nil {
-		return wanted.value
+		m.Payload = wanted.value
+		m.Version = wanted.version
+	} else if name, isNode := strings.CutPrefix(topic, e.nodesRoot()); isNode && !isGenerated(name) {
+		m.Payload = []byte(offline)
 	}
-	if name, isNode := strings.CutPrefix(topic, e.nodesRoot()); isNode && !isGenerated(name) {
-		return []byte(offline)
-	}
-	return nil
+	return m
 }
 
 // nextRetained removes and returns the next retained message to publish.
@@ -175,7 +169,7 @@ func (e *Engine) nextRetained() (Message, bool) {
 			if !r.stored[topic].isSwept {
 				delete(r.stored, topic)
 			}
-			return Message{Topic: topic, Payload: e.payloadOf(topic), Retain: true}, true
+			return e.stateOf(topic), true
 		}
 	}
 	return Message{}, false
@@ -207,13 +201,13 @@ func (e *Engine) observe(in Incoming) {
 	case !isOurs || isStatus || isOffline || len(in.Payload) == 0:
 		delete(r.stored, in.Topic)
 	case len(r.stored) < maxTopics:
-		r.stored[in.Topic] = storedTopic{writer: in.Bridge}
+		r.stored[in.Topic] = storedTopic{writer: in.Bridge, version: in.Version}
 		r.needsSweep = r.needsSweep || wanted == nil
 	}
 }
 
 // correct restores the topics that others have overwritten, and removes stale ones.
-func (e *Engine) correct() {
+func (e *Engine) correct(now mono.Time) {
 	r := &e.retained
 	for _, topic := range r.altered {
 		if wanted := r.wanted[topic]; wanted != nil {
@@ -222,27 +216,9 @@ func (e *Engine) correct() {
 		}
 	}
 	r.altered = nil
-	if !r.needsSweep {
-		return
+	if r.needsSweep || now >= r.recheckAt {
+		e.sweep(now)
 	}
-	r.needsSweep = false
-	for _, topic := range sortedKeys(r.stored) {
-		if e.isStale(topic) {
-			r.stored[topic] = storedTopic{isSwept: true}
-			e.markDirty(topic)
-		}
-	}
-}
-
-// isStale reports whether a stored topic describes a node or key that no longer exists.
-func (e *Engine) isStale(topic string) bool {
-	r := &e.retained
-	isOfOtherMesh := e.isOfOtherMesh(r.stored[topic].writer)
-	if r.stored[topic].isSwept || r.wanted[topic] != nil || isOfOtherMesh || !e.maintains(topic) {
-		return false
-	}
-	name, _, _ := strings.Cut(topic, "/")
-	return r.complete[name] || strings.HasPrefix(topic, e.nodesRoot())
 }
 
 func sortedKeys[V any](m map[string]V) []string {

@@ -24,15 +24,15 @@ func TestLastWill(t *testing.T) {
 
 func TestOnlyTheLatestValueOfAKeyIsSent(t *testing.T) {
 	h := started(t)
-	h.SetKey("m", "same", []byte("1"))
-	h.SetKey("m", "deleted", []byte("1"))
-	h.SetKey("m", "a#", []byte("1"))
+	h.SetKey("m", "same", []byte("1"), Version{})
+	h.SetKey("m", "deleted", []byte("1"), Version{})
+	h.SetKey("m", "a#", []byte("1"), Version{})
 	h.DeleteKey("m", "a#")
 	h.wantExports("!m/same=1", "!m/deleted=1")
 	h.wantDrops(`export 1 m/a#: an MQTT topic cannot contain "+" or "#"`)
 	h.Disconnected()
-	h.SetKey("m", "new", []byte("1"))
-	h.SetKey("m", "new", []byte("2"))
+	h.SetKey("m", "new", []byte("1"), Version{})
+	h.SetKey("m", "new", []byte("2"), Version{})
 	h.DeleteKey("m", "deleted")
 	h.connect()
 	h.wantExports(status, "!m/new=2", "!m/deleted=", "!m/same=1")
@@ -49,7 +49,7 @@ func TestStaleTopicsAreCorrected(t *testing.T) {
 	h.broker("!m/client=1")
 	h.pass(settleTime)
 	h.wantExports(status, "!zyre/nodes/here=online", "!zyre/nodes/gone=offline")
-	h.MapComplete("m")
+	h.MapOpened("m", allRemoved)
 	h.pass(0)
 	h.wantExports("!m/gone=")
 
@@ -68,7 +68,7 @@ func TestStaleTopicsAreCorrected(t *testing.T) {
 
 func TestOverwrittenTopicsAreRestored(t *testing.T) {
 	h := started(t)
-	h.SetKey("m", "k", []byte("1"))
+	h.SetKey("m", "k", []byte("1"), Version{})
 	h.Entered("1", "key", "a", "")
 	h.wantExports("!m/k=1", "!zyre/nodes/a=online")
 	h.broker("!m/k=1", "m/k=not retained")
@@ -87,7 +87,7 @@ func TestOverwrittenTopicsAreRestored(t *testing.T) {
 
 func TestMessagesDoNotCrossOnTheTopicOfAKey(t *testing.T) {
 	h := started(t)
-	h.SetKey("m", "x", []byte("1"))
+	h.SetKey("m", "x", []byte("1"), Version{})
 	h.wantExports("!m/x=1")
 	h.mesh("m/x=forged", "m/other=2")
 	h.wantExports("m/other=2")
@@ -109,13 +109,13 @@ func TestMessagesDoNotCrossOnTheTopicOfAKey(t *testing.T) {
 
 func TestPendingRemovalsAreLimited(t *testing.T) {
 	h := started(t)
-	h.SetKey("m", "a", nil)
-	h.SetKey("m", "b", nil)
+	h.SetKey("m", "a", nil, Version{})
+	h.SetKey("m", "b", nil, Version{})
 	h.wantExports("!m/a=", "!m/b=")
 	h.retained.dirty = make([]string, maxTopics-1)
 	h.DeleteKey("m", "a")
 	h.DeleteKey("m", "b")
-	h.SetKey("m", "c", nil)
+	h.SetKey("m", "c", nil, Version{})
 	equal(t, h.retained.dirty[maxTopics-1:], "m/a", "m/c")
 	h.wantDrops("export 1 m/b: too many retained topics are queued for the broker")
 }

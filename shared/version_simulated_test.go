@@ -2,6 +2,7 @@ package shared
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,8 +35,8 @@ func TestAnAbsentKeyIsNotRemoved(t *testing.T) {
 		s.open(s.host("watcher", time.Hour))
 		s.wantRemoved(m, "bound", bound, true)
 		s.wantRemoved(m, "minute", minute, false) // The clocks alone prove nothing.
-		s.wantRemoved(m, "lasting", Version{}, false)
 		time.Sleep(time.Minute)
+		s.wantRemoved(m, "lasting", Version{}, false)
 		s.wantRemoved(m, "minute", minute, true)
 
 		s.keep(s.host("new", time.Hour))
@@ -83,4 +84,26 @@ func TestAKeyIsRemovedAfterItsTombstoneIsEvicted(t *testing.T) {
 			s.wantRemoved(m, "absent", recent, false)
 		})
 	}
+}
+
+func TestAKeyIsNotRemovedWhileAKeeperIsSendingIt(t *testing.T) {
+	simulate(t, func(s *scene) {
+		host := s.host("keeper", 0)
+		keeper := s.keep(host)
+		for i := range 100 {
+			s.set(keeper, fmt.Sprint("key", i), string(picture[:4000]))
+		}
+		host.Stop()
+		mirror := s.host("mirror", 0)
+		m := s.open(mirror)
+		s.lan.SetLink(host.Host, mirror.Host, megabit)
+		host.Start()
+		var opening sync.WaitGroup
+		defer opening.Wait()
+		opening.Go(func() { s.keep(host) })
+		for count(m, "") < 100 {
+			s.wantRemoved(m, "key99", Version{}, false)
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
 }

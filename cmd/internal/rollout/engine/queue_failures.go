@@ -2,7 +2,6 @@ package engine
 
 import (
 	"strings"
-	"unicode"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -45,11 +44,20 @@ func (e *Queue) Refuse(f File, reason string) {
 	r := e.recordOf(f)
 	if !e.IsAdmitted(f) || r.IsTombstone() { // a directory has no digest, like a missing record
 		e.reject(&e.rejected, f, reason)
-	} else if !r.Refusal.isRepeatedBy(f, reason) {
-		r.Refusal = e.newRefusal(f, reason)
-		e.setRecord(r)
-		e.effects.Listed = true
+		return
 	}
+	old := r.Refusal
+	r.Refusal = e.newRefusal(f, reason)
+	switch {
+	case old.isRepeatedBy(r.Refusal):
+		return
+	case old.File == f && isIgnoredFor(old.Reason) == isIgnoredFor(reason):
+		// Each retry may report another number of free bytes. That is listed, but must not wear out the flash.
+		e.records[r.Path] = r
+	default:
+		e.setRecord(r)
+	}
+	e.effects.Listed = true
 }
 
 // Decline is like Refuse for a sender that may not use the inbox. Its failures are only listed next to the
@@ -59,11 +67,12 @@ func (e *Queue) Decline(f File, reason string) { e.reject(&e.declined, f, reason
 func (e *Queue) reject(list *rejections, f File, reason string) {
 	path := e.inbox.Path(f)
 	old, isListed := list.byPath[path]
+	next := e.newRefusal(f, reason)
 	switch {
-	case path == "" || old.isRepeatedBy(f, reason):
+	case path == "" || old.isRepeatedBy(next):
 		return
 	case isListed || len(list.byPath) < maxRejections:
-		list.byPath[path] = e.newRefusal(f, reason)
+		list.byPath[path] = next
 	default:
 		list.hasUnlisted = true
 	}
@@ -74,14 +83,8 @@ func (e *Queue) newRefusal(f File, reason string) Refusal {
 	return Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now()}
 }
 
-// isRepeatedBy ignores numbers, because each retry may report another number of free bytes, which must not
-// cause a write.
-func (r Refusal) isRepeatedBy(f File, reason string) bool {
-	return r.File == f && withoutDigits(r.Reason) == withoutDigits(reason)
-}
-
-func withoutDigits(text string) string {
-	return strings.Join(strings.FieldsFunc(text, unicode.IsDigit), "")
+func (r Refusal) isRepeatedBy(next Refusal) bool {
+	return r.File == next.File && r.Reason == next.Reason
 }
 
 // Confirm records that the inbox has a version, which ends its failures.

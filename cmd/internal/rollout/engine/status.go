@@ -109,8 +109,10 @@ func (item *Item) HasFailed() bool {
 // IsIgnored reports whether the receiver has refused this version only because it keeps another one that is,
 // or may be, newer. The reason decides, because inventories and stored records have nothing else.
 func (item *Item) IsIgnored() bool {
-	return item.State == Refused && strings.HasPrefix(item.Reason, keepsCopy)
+	return item.State == Refused && isIgnoredFor(item.Reason)
 }
+
+func isIgnoredFor(reason string) bool { return strings.HasPrefix(reason, keepsCopy) }
 
 // IsUnordered reports whether this version was ignored although it may be the newer one.
 func (item *Item) IsUnordered() bool { return item.IsIgnored() && item.Reason == ErrUnordered.Error() }

@@ -217,8 +217,9 @@ func (e *Tally) isExpected(p *Peer) bool { return e.devices.of(p) != nil }
 func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 	isOnline := p != nil && r.is(p)
 	if isBack := isOnline && p.IsReady && !r.isResponsive(); isBack {
-		e.reconnected(r)
+		e.reconnected(now, r)
 	}
+	e.retryIfDue(now, r)
 	if isOnline {
 		e.setPeer(r, p)
 	}
@@ -270,12 +271,14 @@ func (e *Tally) setPeer(r *receiver, p *Peer) {
 
 // reconnected discards the results of a receiver if they decide whether it gets the files. A node with
 // a fixed ID may have rebooted, and lost its inbox.
-func (e *Tally) reconnected(r *receiver) {
+func (e *Tally) reconnected(now time.Time, r *receiver) {
 	needsTurn := e.isBatched() && !r.holdsTurn && r.isComplete()
 	mayResume := e.cfg.Stay && r.failure == goneReason
 	if needsTurn || mayResume || e.mayLoop(r) {
 		e.startOver(r)
 	}
+	r.retryNow(now)
+	r.retryDelay = 0
 	r.inspected = time.Time{}
 }
 

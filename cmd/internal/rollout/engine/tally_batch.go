@@ -27,6 +27,8 @@ type Turn struct {
 	Command   bool   `json:"command,omitempty"` // its receiver has a command
 	Retry     bool   `json:"retry,omitempty"`   // it failed in an earlier publication of these files
 	Earlier   bool   `json:"earlier,omitempty"` // it confirmed one, but may have changed since
+	// Obstacle is why it did not get the files in its last turn, although it was responsive. It gets another one.
+	Obstacle string `json:"obstacle,omitempty"`
 	// Inherited means that it is Running because of an earlier version, and has not been offered this one.
 	Inherited bool `json:"inherited,omitempty"`
 }
@@ -34,6 +36,11 @@ type Turn struct {
 func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry, Earlier: t.Earlier} }
 
 func (t Turn) isCutOff() bool { return t.Failure == goneReason }
+
+// running returns the turn after r has begun it.
+func (t Turn) running(r *receiver) Turn {
+	return Turn{Running: true, Failure: t.Failure, Obstacle: t.Obstacle, Command: r.peer.Kind == Runs}
+}
 
 func (e *Tally) isBatched() bool { return e.cfg.Batch > 0 || e.progress.Stopped }
 
@@ -104,8 +111,9 @@ func (e *Tally) mayStart(id string) bool {
 	case turn.isCutOff():
 		return e.cfg.Stay && e.turns.failures-e.turns.cutOff <= e.cfg.MaxFailures
 	}
-	// A failed device gets no further turn, because any number of devices could then fail under one name.
-	return turn.Failure == "" && !e.isHalted()
+	// A failed command ends the turns of a device, because any number of devices could otherwise fail under one name.
+	mayRetry := e.cfg.Stay && turn.Obstacle != ""
+	return (turn.Failure == "" || mayRetry) && !e.isHalted()
 }
 
 // queueDevices lists the devices that are ready for a turn.
@@ -161,8 +169,9 @@ func (e *Tally) giveTurn(now time.Time, id string, r *receiver) {
 	e.releaseTurn(id)
 	turn := e.progress.Turns[id]
 	isReinstall := e.cfg.Reinstall && turn.isUntouched()
-	if turn.Retry || isReinstall { // the query restarts its command, which may reboot it before it answers
-		e.setTurn(id, Turn{Running: true, Command: r.peer.Kind == Runs})
+	mayHaveFiles := turn.Obstacle != "" && turn.Failure != ""
+	if turn.Retry || isReinstall || mayHaveFiles { // the query restarts its command, which may reboot it before it answers
+		e.setTurn(id, turn.running(r))
 	}
 	e.holders[id] = r
 	r.holdsTurn = true
@@ -228,20 +237,31 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		e.releaseTurn(id) // it has not been sent anything
 		r.hadTurn = false
 	case isOverdue:
-		reason := goneReason
-		if r.isResponsive() {
-			reason = r.verdict().Reason
-		}
-		e.excludeNamesakes(id, r)
-		e.giveUp(r, cmp.Or(reason, "it refused the files"))
-		e.endTurn(now, id, r)
+		e.timeOut(now, id, r)
 	case r.hasAnswered:
-		turn = Turn{Running: true, Failure: turn.Failure, Command: r.peer.Kind == Runs}
+		turn = turn.running(r)
 		if r.counts[Failed] > 0 {
 			turn.Failure = r.failureText()
 		}
 		e.setTurn(id, turn)
 	}
+}
+
+// timeOut ends the turn of a receiver that has no final result.
+func (e *Tally) timeOut(now time.Time, id string, r *receiver) {
+	reason := goneReason
+	if r.isResponsive() {
+		reason = r.verdict().Reason
+	}
+	e.excludeNamesakes(id, r)
+	e.giveUp(r, cmp.Or(reason, "it refused the files"))
+	if !r.isResponsive() || r.counts[Failed] > 0 {
+		e.endTurn(now, id, r)
+		return
+	}
+	r.inspected = now
+	e.setTurn(id, e.postponedTurn(now, r, e.progress.Turns[id]))
+	e.releaseTurn(id)
 }
 
 // excludeNamesakes keeps the nodes that were there before the turn of its holder from resuming it.
@@ -290,6 +310,9 @@ func (e *Tally) applyTurn(s subject, report Report) Report {
 			report.Reason = "it started the update, and has not come back"
 		}
 		return report
+	case turn.Obstacle != "":
+		next.Type = VerdictFailed
+		next.Reason = turn.Obstacle
 	case turn.Earlier && e.progress.Stopped:
 		next.Reason = "confirmed these files in an earlier run, and was not asked again"
 	case r != nil && r.peer.Kind == Legacy:

@@ -19,7 +19,7 @@ type Progress struct {
 type turnIndex struct {
 	running  map[string]Turn
 	unsaved  map[string]Turn // changed since the last TakeProgress or TakeTurns
-	failed   map[string]bool // the failures that get no further turn
+	failed   map[string]bool // the failures that an inspection may end
 	failures int
 	cutOff   int // how many of the failures
 }
@@ -88,7 +88,7 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 		switch {
 		case id != storedID && isStoredByID: // that turn is newer
 		case !isNew:
-			e.setTurn(id, turn)
+			e.setTurn(id, turn.upgraded())
 		case turn.Running:
 			e.setTurn(id, Turn{Running: true, Command: turn.Command})
 		default:
@@ -107,6 +107,7 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 		e.index.setCopy(r, false)
 		e.adoptInstalls(r)
 		r.attempt = attempt{}
+		r.retryDelay = 0
 	}
 	for _, r := range e.holders { // in any order
 		r.hadTurn = true // it may still be installing the previous version

@@ -30,8 +30,9 @@ type receiver struct {
 	results     map[File]Result
 	counts      map[State]int // number of results in each state
 
-	holdsTurn bool // it is in Tally.holders
-	turnBegan time.Time
+	holdsTurn  bool // it is in Tally.holders
+	turnBegan  time.Time
+	retryDelay time.Duration // the last one of retryBackoff
 	attempt
 }
 
@@ -40,10 +41,11 @@ type attempt struct {
 	hadTurn     bool // it holds a turn, or has finished one
 	mayDownload bool // its turn has been stored
 	hasAnswered bool
-	hasWorked   bool   // it has been sent a file, or its command has been queued
-	hasCopy     bool   // it has Installs.File, and has been connected ever since
-	isCounted   bool   // its last transfer counts as an install, but has no result yet
-	failure     string // why the publisher has given up on it
+	hasWorked   bool      // it has been sent a file, or its command has been queued
+	hasCopy     bool      // it has Installs.File, and has been connected ever since
+	isCounted   bool      // its last transfer counts as an install, but has no result yet
+	failure     string    // why the publisher has given up on it
+	retryAt     time.Time // when that failure expires; zero if it does not
 
 	inspected  time.Time   // when its result was last known to be current
 	inspection *Inspection // in progress, or nil

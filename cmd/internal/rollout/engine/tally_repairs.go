@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A device that has failed in a standing offer gets no further turn, but another publisher may repair it. The
-// offer reads its inventory, which cannot start a command, when that may have happened: after it reconnects,
-// after another publisher leaves, and before the roll-out stops.
+// A device whose command has failed gets no further turn from a standing offer, but another publisher may
+// repair it. The offer reads its inventory, which cannot start a command, when that may have happened: after it
+// reconnects, after another publisher leaves, and before the roll-out stops.
 
 // An Inspection asks the driver whether a receiver has installed the files, or later publications of them.
 type Inspection struct {

@@ -110,6 +110,7 @@ func (e *Tally) Sent(now time.Time, id Identity, file File) {
 		e.countInstall(now, r, file)
 		r.isInvolved = true
 		r.hasWorked = true
+		r.retryNow(now) // The transfer began just before its turn ended, so its command may be about to run.
 		if r.poll != nil {
 			e.effects.Wake = append(e.effects.Wake, r.poll)
 		}

@@ -82,7 +82,7 @@ func NewCommand() *cobra.Command {
   zyre publish fw.bin --role sensor --stay --batch 5`,
 		Args:        cli.Wants(1, -1, "FILE..."),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
-		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
+		RunE:        func(cmd *cobra.Command, args []string) error { return runResumable(cmd, &flags, p, args) },
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
@@ -105,6 +105,19 @@ func NewCommand() *cobra.Command {
 		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")
 	flags.Add(cmd)
 	return cmd
+}
+
+// runResumable runs the command, and starts a stopped offer over whenever another process asks for that. A new node
+// makes each device list its files again, so that one that has deleted a failed image gets another copy.
+func runResumable(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []string) error {
+	for {
+		err := runPublish(cmd, flags, opt, args)
+		if !errors.Is(err, rollout.ErrResume) {
+			return err
+		}
+		fmt.Fprintln(cmd.ErrOrStderr(), "zyre:", err)
+		opt.Resumes = true
+	}
 }
 
 // runPublish checks the flags and runs the command.

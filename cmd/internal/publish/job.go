@@ -51,6 +51,7 @@ type Options struct {
 	Batch       int  // how many expected devices are updated at a time; 0 means no limit
 	MaxFailures int  // with Batch, how many may fail before the roll-out stops
 	Reinstall   bool // the expected devices run their commands again, even where those have succeeded
+	Resumes     bool // see rollout.ErrResume
 }
 
 // Job is one run of "zyre publish". It is not safe for concurrent use.
@@ -139,6 +140,10 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		defer p.tracker.Stop()
 		defer p.startMirror(m, publisher)()
 		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
+		if errors.Is(err, rollout.ErrHandedOver) {
+			fmt.Fprintln(p.Stderr, "zyre: the standing offer that had stopped is resuming; its own output shows the results")
+			return nil
+		}
 		if err == nil && !p.Stay && len(p.left.links) > 0 {
 			p.excuseLinks(ctx, rollout.NewOne(m, publisher), p.decisiveReceivers(node))
 		}
@@ -172,6 +177,7 @@ func (p *Job) holdEvents(events <-chan content.Event) (stop func()) {
 func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
 	how := rollout.Publishing{
 		Stay: p.Stay, Force: p.Force || p.Mirror, TakesOver: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger,
+		Resumes: p.Resumes,
 	}
 	if p.Stay && !p.Mirror { // Each publication of a mirror is a new one, so the ledger need not recognize it.
 		how.Sources = map[string]string{}

@@ -29,13 +29,14 @@ const (
 
 // progressFile stores the progress of the current files. The zero value stores nothing.
 type progressFile struct {
-	files     []engine.File
-	path      string
-	batchPath string       // stores the unfinished turns for the next version; only for a standing offer with batches
-	hasTurns  bool         // it must be kept, in case these files return
-	hasFailed bool         // a warning has been logged
-	lock      *disk.Locked // may be nil
-	err       error        // why no further device may start
+	files      []engine.File
+	path       string
+	batchPath  string       // stores the unfinished turns for the next version; only for a standing offer with batches
+	resumePath string       // see acceptResume; empty without a lock
+	hasTurns   bool         // it must be kept, in case these files return
+	hasFailed  bool         // a warning has been logged
+	lock       *disk.Locked // may be nil
+	err        error        // why no further device may start
 }
 
 // tag identifies the roll-out of files to some devices, in any order.
@@ -83,15 +84,15 @@ func (t *Tracker) setFiles(files []engine.File) {
 	if dir, err := configDir(t.publisher.Dir); err != nil {
 		t.cannotStore(err)
 	} else if t.plan.Stay || t.plan.Batch > 0 {
+		path := filepath.Join(dir, progressDir, t.plan.progressName(files))
 		needsLock := t.plan.Batch > 0 && len(files) > 0
 		if needsLock && makeRoom(filepath.Join(dir, locksDir)) == nil { // saveProgress reports an unusable disk
-			t.stored.lock, err = disk.LockBeside(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)))
+			t.stored.err = t.lockRollOut(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)), path)
 		}
-		if errors.Is(err, disk.ErrInUse) {
-			t.stored.err = errors.New("another zyre publish is rolling out these files to these devices: stop it first")
+		if t.stored.err != nil {
 			return
 		}
-		t.stored.path = filepath.Join(dir, progressDir, t.plan.progressName(files))
+		t.stored.path = path
 		if t.plan.Stay && t.plan.Batch > 0 && len(files) > 0 {
 			t.stored.batchPath = filepath.Join(dir, progressDir, t.plan.batchName(files))
 		}

@@ -31,6 +31,8 @@ const windowLifetime = time.Second
 type Publishing struct {
 	Stay  bool // the files are a standing offer
 	Force bool // a standing offer is a new publication even if its content is unchanged
+	// Resumes is like Force, but only for the files at the start.
+	Resumes bool
 	// TakesOver lets the files replace those of other senders, at receivers that would refuse that.
 	TakesOver bool
 	Role      string // if not empty, only the members with this role get the files
@@ -138,7 +140,7 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	for _, f := range files {
 		if next[f] = p.publications[f]; next[f] == nil {
 			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
-			isExplicit := !p.Stay || p.Force
+			isExplicit := !p.Stay || p.Force || (p.Resumes && !p.wasOffered[slot])
 			requests = append(requests, engine.OrderRequest{
 				Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, IsLive: p.wasOffered[slot], Label: p.requestedLabel(f),
 			})

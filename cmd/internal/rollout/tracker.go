@@ -242,6 +242,7 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	t.apply(func() { t.engine.Look(now, view) })
 	t.saveProgress(false)
 	t.describeOffer()
+	t.acceptResume()
 	if isUpdating, _ := t.Batch(); isUpdating {
 		t.publisher.prolong() // the next batch has not seen the offer yet
 	}
@@ -256,6 +257,7 @@ func (t *Tracker) Advance(now time.Time) (news []Report) {
 	defer t.storing.Unlock()
 	t.apply(func() { t.engine.Advance(now) })
 	t.saveTurns()
+	t.acceptResume()
 	return t.TakeNews()
 }
 

@@ -71,8 +71,10 @@ func TestFleetGuide(t *testing.T) {
 	}
 	need(t, "ip")
 	need(t, "curl")
+	need(t, "python3")
 	// The test cache tracks only the files that this process reads.
 	readPage(t, "docs/guide/devices.md")
+	readPage(t, "docs/guide/device-programs.md")
 	readPage(t, "docs/testdata/fleet.sh")
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	defer cancel()

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Follows docs/guide/devices.md on five hosts: the owner, two gateways and two devices. Each host has
-# its own network and mount namespaces. It needs root on Linux, iproute2 and curl.
+# its own network and mount namespaces. It needs root on Linux, iproute2, curl and Python.
 #   docs/testdata/fleet.sh PROGRAM [SECONDS [sensor]]
 # With SECONDS, it stops after the first roll-out, and measures an idle device for that long. With "sensor", it first
-# installs the programs of docs/guide/device-programs.md on that device and its gateway, which needs Python.
+# installs the programs of docs/guide/device-programs.md on that device and its gateway.
 # Stand-ins replace systemd, sudo and the board's tools. A firmware's first line is its version.
 # shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
 set -euo pipefail
@@ -186,8 +186,8 @@ add_programs() {
 	block "cat > rules.txt" | grep -E '^(gateway|sensor) ' >>owner/home/rules.txt
 	on owner zyre roster rules rules.txt
 	block "A complete device" | grep -v 'method="receive"' >A17/opt/sensor/sensor.py
-	block "A gateway on one node" >gw1/opt/sensor/gateway.py
-	block "# /$unit" | tee A17/$unit | sed 's/sensor\.py/gateway.py/; s/ ZYRE_LEAF=true//' >gw1/$unit
+	block "A gateway on one node" | tee gw{1,2}/opt/sensor/gateway.py >/dev/null
+	block "# /$unit" | tee A17/$unit | sed 's/sensor\.py/gateway.py/; s/ ZYRE_LEAF=true//' | tee gw{1,2}/$unit >/dev/null
 	for name in gw1 A17; do on $name systemctl enable --now sensor; done
 	await '^lamp-A17 1 ' cat gw1/lib/zyre/history.txt
 }
@@ -256,6 +256,8 @@ uninvite
 boot B42
 release bad
 summary '1\.1 +2 +2 failed.*has stopped'
+follow gw1 "--force"
+await 'has stopped.*resume.*exit code 1.*exit code 1.*has stopped' cat gw1/lib/zyre-offer.log >/dev/null
 release 1.0
 summary '1\.0 +2 +2 ok'
 
@@ -266,12 +268,20 @@ on B42 systemctl halt
 follow gw1 "mv /var/lib/zyre/canary.bin"
 summary 'lamp-A17 +1\.2 [^:]* ok.lamp-B42 .*behind'
 
+add_programs
+on owner zyre map set settings every 7
+await '^[1-9]' grep -ac every gw1/lib/zyre/gw1.map >/dev/null
 on gw1 systemctl halt
 follow owner "roster remove gw1"
+cp gw1/lib/zyre/gw1.map gw2/home
 mv owner/home/gw2 gw2/home
 save gw2 "on the gateway"
 follow gw2 "# on the new gateway"
+follow gw2 gw2.map
+await '^lamp-A17 [0-9]+ ' cat gw2/lib/zyre/history.txt >/dev/null
 sleep 12 # A new offer would replace any version during its first 10 s.
 boot B42
 await 'zyre_device_behind\{device="lamp-B42",roles="sensor"\} 0' on gw2 curl -s localhost:9464/metrics
 summary '1\.2 +2 +2 ok'
+on A17 systemctl halt # Only the new gateway has the settings now.
+await '^7' on owner zyre map get settings every

@@ -97,7 +97,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "replace another sender's files, or the mirror of another directory; "+
-		"with --stay, also replace the receivers' version and retry failed commands even if your files are unchanged")
+		"with --stay, also replace the receivers' version, retry failed commands and resume a stopped roll-out, even if your files are unchanged")
 	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
 	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
 	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")

@@ -153,7 +153,7 @@ func (p *Job) stopAdvice() string {
 	rollBack := "publish the previous version "
 	if p.Stay {
 		rollBack = "stop this command, and " + rollBack
-		retry += " with --force, even while it is running"
+		retry += " with --force, even while this one is running"
 	}
 	return "The roll-out has stopped, because more devices failed than --max-failures allows.\n" +
 		"To roll back any device that has installed it, " + rollBack + name + ". To retry, " + retry + "."

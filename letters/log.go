@@ -25,6 +25,9 @@ const answerLost = "a letter was handled, but its answer is too long"
 // misdated is the message for letters that were dated by a wrong clock.
 const misdated = "the timestamps of some letters are far from the current time, so the clock was or is wrong: their lifetime restarts"
 
+// notCompacted is the message for a failure of boxfile.File.Compact.
+const notCompacted = "the box could not release its unused disk space, and will try again"
+
 // A logger formats and rate-limits the log messages of a box.
 type logger struct {
 	*slog.Logger

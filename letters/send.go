@@ -124,6 +124,9 @@ func (b *Box) save(r box.Result) {
 		b.engine.Saved(now, r.Seq, err == nil, marked)
 		for _, l := range ended {
 			b.settled(l)
+			if b.file.NoteDelivered(r.Seq) {
+				b.startCompaction(now)
+			}
 		}
 	})
 }

@@ -20,6 +20,30 @@ func (b *Box) poll() {
 		} else {
 			b.engine.Looked(now, b.viewNow(view))
 		}
+		if err == nil && now >= b.nextCompaction {
+			b.startCompaction(now)
+		}
+	})
+}
+
+// compactionInterval is how often the box checks for unused space if it delivers few letters.
+const compactionInterval = 10 * time.Minute
+
+// startCompaction compacts the file in the background. That is not a chore, because it can take minutes, and
+// polling must go on. The caller must hold mu.
+func (b *Box) startCompaction(now mono.Time) {
+	if b.isCompacting || b.ctx.Err() != nil {
+		return
+	}
+	b.isCompacting = true
+	b.nextCompaction = now.Add(compactionInterval)
+	b.work.Go(func() {
+		if err := b.file.Compact(b.ctx); err != nil && b.ctx.Err() == nil {
+			b.log.warn(lineKind{message: notCompacted}, "error", err)
+		}
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.isCompacting = false
 	})
 }
 

@@ -57,10 +57,13 @@ type File struct {
 	reserve  int64    // the reserve for which the log was last limited; guarded by turn
 	warnings sync.Map // those that have been logged
 
-	wake   chan struct{}
-	mu     sync.Mutex
-	queue  []*change
-	closed bool
+	shrinkFailed time.Time // only Compact uses it
+
+	wake    chan struct{}
+	mu      sync.Mutex
+	queue   []*change
+	packing packing
+	closed  bool
 }
 
 // role indicates whether this program holds the box's lock.
@@ -136,15 +139,13 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.find(path); err != nil {
 		return err
 	}
+	size := f.measure().file
 	needed, err := neededSize(f.path)
-	size := f.measure().file // only now, because a checkpoint may have emptied the log into the file
+	size = max(size, f.measure().file) // A checkpoint may have made the file larger or smaller meanwhile.
 	if err != nil || size < needed {
 		return cmp.Or(err, errShort)
 	}
-	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy. EXTRA
-	// also flushes the deletion of a rollback journal, and costs nothing with a write-ahead log.
-	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(EXTRA)", "fullfsync(1)", checkpointPages, logLimit)
-	f.write, err = f.pool(writer + "&_txlock=immediate")
+	f.write, err = f.pool(writeSource(f.path, "busy_timeout(0)")) // The writer waits for locks in whileBusy.
 	if err != nil {
 		return err
 	}
@@ -182,6 +183,12 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 func (f *File) cacheStatement(db *sql.DB, text string) (err error) {
 	f.stmtCache[text], err = db.Prepare(text)
 	return err
+}
+
+func writeSource(path, busyTimeout string) string {
+	// On macOS, only fullfsync flushes the disk's cache. EXTRA also flushes the deletion of a rollback journal,
+	// and costs nothing with a write-ahead log.
+	return sqlitefile.Source(path, "rw", busyTimeout, "synchronous(EXTRA)", "fullfsync(1)", checkpointPages, logLimit) + "&_txlock=immediate"
 }
 
 func readSource(path string) string {

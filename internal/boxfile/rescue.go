@@ -132,7 +132,7 @@ func neededSize(path string) (int64, error) {
 		return 0, nil
 	}
 	pageBytes := int64(uint16(at(log, 8)-1)) + 1
-	isLogged := map[int64]bool{1<<30/pageBytes + 1: true} // SQLite never writes the page at 1 GiB.
+	isLogged := map[int64]bool{lockByteAt/pageBytes + 1: true}
 	var pages int64
 	for frame := range slices.Chunk(log[headerSize:], frameHeaderSize+int(pageBytes)) {
 		if len(frame) < frameHeaderSize+int(pageBytes) || at(frame, 8) != at(log, 16) {

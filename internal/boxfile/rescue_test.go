@@ -187,6 +187,15 @@ func TestARescueRevivesNoDeletedLetter(t *testing.T) {
 	}
 }
 
+func TestARescueFindsLettersAmongFreePages(t *testing.T) {
+	s := takeSnapshot(t, "", 150)
+	s.edit(t, `DELETE FROM letters WHERE seq < 100;
+		UPDATE sqlite_dbpage SET data = zeroblob(512) WHERE pgno = (SELECT rootpage FROM sqlite_schema WHERE name = 'letters')`)
+	if intact, invented, _ := s.recovered(t, s.write(t, s.files[""])); intact != 51 || invented != 0 {
+		t.Errorf("%d of 51 letters are left, and %d are invented", intact, invented)
+	}
+}
+
 func TestARescueKeepsReceiptsAndTheTablesOfHandlers(t *testing.T) {
 	s := takeSnapshot(t, "", 0)
 	s.edit(t, `CREATE TABLE "my orders"(at DATETIME, note BLOB NOT NULL); CREATE TABLE my_audit(n);

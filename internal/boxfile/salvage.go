@@ -3,6 +3,7 @@ package boxfile
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"database/sql"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -202,12 +204,9 @@ func (s *salvager) readTable(t table) (isWhole bool) {
 }
 
 // readLeaves finds the letters that can no longer be reached from the root page of their table, by putting
-// each leaf page in its place. If the file has free pages, it could mistake deleted letters for those.
+// each leaf page in its place.
 func (s *salvager) readLeaves(t table) {
-	rows, err := s.old.Query("SELECT pgno FROM sqlite_dbpage WHERE substr(data, 1, 1) = x'0d' AND (SELECT * FROM pragma_freelist_count) = 0")
-	leaves, err := collect(rows, err, func(page *int64) []any { return []any{page} })
-	s.ok(err)
-	for _, page := range leaves {
+	for _, page := range s.usedLeaves() {
 		if _, err := s.old.Exec("BEGIN; UPDATE sqlite_dbpage SET data = (SELECT data FROM sqlite_dbpage WHERE pgno = ?)"+
 			" WHERE pgno = (SELECT rootpage FROM sqlite_schema WHERE name = 'letters')", page); s.ok(err) {
 			where := "NOT INDEXED WHERE " + unsettled + " AND size = coalesce(length(body), 0) ORDER BY rowid" // Other tables have leaves too.
@@ -215,6 +214,24 @@ func (s *salvager) readLeaves(t table) {
 		}
 		_, _ = s.old.Exec("ROLLBACK") // SQLite may have done that already.
 	}
+}
+
+// usedLeaves returns the leaf pages of all tables. Free pages still contain letters that have been delivered, so it
+// returns nothing if their list is damaged.
+func (s *salvager) usedLeaves() []int {
+	tx, err := s.old.Begin()
+	if !s.ok(err) {
+		return nil
+	}
+	defer func() { _ = tx.Rollback() }() // Nothing was written.
+	m := mapFreePages(context.Background(), tx)
+	if errors.Is(m.err, errLayout) || !s.ok(m.err) {
+		return nil
+	}
+	rows, err := tx.Query("SELECT pgno FROM sqlite_dbpage WHERE substr(data, 1, 1) = x'0d'")
+	leaves, err := collect(rows, err, func(page *int) []any { return []any{page} })
+	s.ok(err)
+	return slices.DeleteFunc(leaves, func(page int) bool { return page >= len(m.uses) || m.uses[page].kind == freePage })
 }
 
 // readRows reads the rows that a clause selects, and reports whether it has reached their end.

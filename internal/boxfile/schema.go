@@ -29,7 +29,7 @@ CREATE TABLE letters(                        -- sent from here
 	reason TEXT NOT NULL DEFAULT '',
 	last TEXT NOT NULL DEFAULT '',      -- the peer to which it was sent
 	size INTEGER NOT NULL,
-	body BLOB,                          -- NULL once it is settled
+	body BLOB,                          -- once it is settled: NULL, or packed letters
 	answer BLOB
 );
 CREATE INDEX unsettled ON letters(chain, seq) WHERE state IN ('waiting', 'sent');

@@ -236,7 +236,7 @@ func TestListReadsAllPages(t *testing.T) {
 	b := newBox(t)
 	var want []string
 	b.commit(func(tx *Tx) (err error) {
-		for i := range pageSize + 1 {
+		for i := range packSpan + 1 {
 			want = append(want, strconv.Itoa(i)+" 0-0")
 			err = errors.Join(err, tx.Insert(&Letter{Key: strconv.Itoa(i), Chain: strconv.Itoa(i)}))
 		}

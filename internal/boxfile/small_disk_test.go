@@ -35,6 +35,9 @@ type smallDisk struct {
 // smallDisks maps directories to their smallDisk.
 var smallDisks sync.Map
 
+// beforeWrite is called before each write of SQLite, if it is set. Its test must not be parallel.
+var beforeWrite atomic.Pointer[func()]
+
 func newSmallDisk(t *testing.T, size int64) *smallDisk {
 	dir, err := os.MkdirTemp("/dev/shm", "box") // Flushing takes no time there.
 	if err != nil {
@@ -78,6 +81,9 @@ func (d *smallDisk) free() int64 {
 func pwrite(tls *libc.TLS, fd int32, data uintptr, size uint64, offset int64) int64 {
 	var file syscall.Stat_t
 	_ = syscall.Fstat(int(fd), &file) // Xpwrite reports a bad descriptor.
+	if watch := beforeWrite.Load(); watch != nil {
+		(*watch)()
+	}
 	if growth := inBlocks(offset+int64(size)) - inBlocks(file.Size); growth > 0 {
 		path, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", fd))
 		if d := diskOf(path); d != nil && growth > d.free() {

@@ -228,7 +228,7 @@ func (t *Tx) forgetEarly(upTo int64) error {
 	if _, err := t.Load(); err != nil {
 		return err
 	}
-	b, err := t.batch("coalesce(length(answer), 0)", "seq > ? AND seq <= ? AND NOT "+unsettled+" ORDER BY seq", t.tally.pendingUpTo, upTo)
+	b, err := t.batch(bodyBytes, "seq > ? AND seq <= ? AND NOT "+unsettled+" ORDER BY seq", t.tally.pendingUpTo, upTo)
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// pageSize is the number of letters that List reads per query.
-const pageSize = 500
-
 // ReconnectGrace is how long a box waits for a node that may have handled a letter for a service, after
 // another instance of that service has connected.
 const ReconnectGrace = 5 * time.Second
@@ -45,21 +42,25 @@ type Status struct {
 	Behind          bool   // an earlier letter in its chain is pending
 	Crowded         bool   // see NoteCrowded
 	Trouble         string // why the program that sends the letters could not write to the box; set by List and Status
+
+	packed []byte // the letters that it carries
 }
 
 const (
 	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts," +
 		" coalesce(failures, 0), coalesce(error, '')," +
 		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq)," +
-		" state = 'waiting' AND failures IS NOT NULL, " + selectShifts +
+		" state = 'waiting' AND failures IS NOT NULL, CASE state WHEN 'done' THEN body END, " + selectShifts +
 		" FROM letters l LEFT JOIN letters_notes USING (seq) WHERE "
 	selectHead = selectStatus + unsettled + " AND chain = ? ORDER BY l.seq LIMIT 1"
+	// selectSpan selects the letters after ?1, up to the end of the first one's span.
+	selectSpan = selectStatus + "l.seq > ?1 AND l.seq <= (SELECT min(seq) FROM letters WHERE seq > ?1) | ?2"
 )
 
 func (s *Status) columns() []any {
 	return []any{
 		&s.Seq, &s.Key, &s.Chain, &s.State, &s.Reason, idColumn{&s.To}, &s.Service, &s.Posted, &s.Expires, &s.Size,
-		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind, &s.Crowded,
+		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind, &s.Crowded, &s.packed,
 		shiftColumn{&s.Seq, &s.Posted, &s.Expires},
 	}
 }
@@ -116,7 +117,7 @@ func (f *File) Head(chain string) (*Status, error) {
 func (f *File) Status(key string) (s Status, err error) {
 	err = f.read.QueryRow(selectStatus+"key = ?", key).Scan(s.columns()...)
 	if errors.Is(err, sql.ErrNoRows) {
-		return s, ErrUnknown
+		s, err = f.findPacked(key)
 	}
 	s.readMember()
 	s.Trouble = f.trouble()
@@ -127,7 +128,8 @@ func (f *File) Status(key string) (s Status, err error) {
 func (f *File) Outcome(key string) (state, reason string, answer []byte, err error) {
 	err = f.read.QueryRow("SELECT state, reason, answer FROM letters WHERE key = ?", key).Scan(&state, &reason, &answer)
 	if errors.Is(err, sql.ErrNoRows) {
-		err = ErrUnknown
+		s, err := f.findPacked(key)
+		return s.State, "", nil, err
 	}
 	return state, reason, answer, err
 }
@@ -146,7 +148,7 @@ func Refusal(reason string) *engine.Failure {
 func (f *File) List() iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		for last := int64(0); ; {
-			rows, err := f.read.Query(selectStatus+"l.seq > ? ORDER BY l.seq LIMIT ?", last, pageSize)
+			rows, err := f.read.Query(selectSpan, last, packSpan-1)
 			page, err := collect(rows, err, (*Status).columns)
 			if err != nil {
 				yield(Status{}, err)
@@ -156,7 +158,11 @@ func (f *File) List() iter.Seq2[Status, error] {
 				return
 			}
 			trouble := f.trouble()
+			page = unpackAll(page)
 			for _, s := range page {
+				if s.Seq <= last { // It was packed after an earlier query had returned it.
+					continue
+				}
 				s.Trouble = trouble
 				s.readMember()
 				if !yield(s, nil) {

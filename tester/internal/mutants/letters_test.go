@@ -26,7 +26,7 @@ var letterMutants = []scripted{
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/box/Engine.Handled",
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreAtomic",
 	}, {
-		"letter-unflushed", "a letter survives a loss of power", "internal/boxfile/File.open",
+		"letter-unflushed", "a letter survives a loss of power", "internal/boxfile/writeSource",
 		`"synchronous(EXTRA)"`, `"synchronous(OFF)"`, "internal/boxfile.TestCommitsAreFlushed",
 	}, {
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/box/Engine.Looked",

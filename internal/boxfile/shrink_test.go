@@ -1,0 +1,139 @@
+package boxfile
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+// handlerTables have every kind of page, and rowids that VACUUM would change. Their roots come last in the file.
+const handlerTables = `
+CREATE TABLE orders(note TEXT); CREATE INDEX by_note ON orders(note);
+CREATE TABLE stock(name TEXT PRIMARY KEY, count) WITHOUT ROWID;
+WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 150)
+INSERT INTO orders(rowid, note) SELECT i * i * i * i * i * i * i * i * iif(i % 2, 1, -1), format('%.*c%d', i * i * 7 % 1300 + (i % 50 = 0) * 9000, 'x', i) FROM n;
+INSERT INTO stock SELECT note, rowid FROM orders;`
+
+const handlerData = "SELECT (SELECT group_concat(rowid || note) FROM orders INDEXED BY by_note) || (SELECT group_concat(name || count) FROM stock)"
+
+// sparseBox returns a box whose free pages are listed in a random order, between used ones.
+func sparseBox(t *testing.T, layout string) box {
+	path := filepath.Join(t.TempDir(), "box.db")
+	check.NoError(t, Use(t.Context(), path, func(*File) error { return nil }))
+	db := check.Must(sql.Open("sqlite", path+"?_pragma=synchronous(OFF)"))
+	db.SetMaxOpenConns(1)
+	check.Must(db.Exec("PRAGMA journal_mode = DELETE; " + layout + `; BEGIN; CREATE TABLE junk(data);
+		WITH RECURSIVE n(i) AS (VALUES (0) UNION ALL SELECT i + 1 FROM n WHERE i < 799)
+		INSERT INTO junk(rowid, data) SELECT i, zeroblob(i * i % 7000) FROM n;` + handlerTables))
+	for _, row := range rand.New(rand.NewPCG(1, 1)).Perm(800)[20:] {
+		check.Must(db.Exec("DELETE FROM junk WHERE rowid = ?", row))
+	}
+	check.Must(db.Exec("COMMIT"))
+	check.NoError(t, db.Close())
+	return openBox(t, path)
+}
+
+const withLog = "PRAGMA journal_mode = WAL"
+
+func TestShrinkingKeepsEveryTable(t *testing.T) {
+	layouts := []string{withLog, "PRAGMA page_size = 4096; VACUUM; " + withLog, "PRAGMA journal_mode = DELETE"}
+	for _, layout := range layouts[:long.Pick(1, len(layouts))] {
+		b := sparseBox(t, layout)
+		other := openBox(t, b.path)
+		b.post("first", "c", 0, 1)
+		want := other.text(handlerData)
+		var used int64
+		check.NoError(t, b.read.QueryRow("SELECT sum(pgsize) FROM dbstat").Scan(&used))
+		b.compact()
+		if size := b.measure().file; size < used+spareBytes/2 || size > used+spareBytes+b.pageBytes {
+			t.Errorf("%s: the file has %d bytes, of which %d are used", layout, size, used)
+		}
+		for i, each := range []box{b, other} {
+			if each.text(handlerData) != want {
+				t.Errorf("%s: the handler's tables have changed", layout)
+			}
+			check.Must(each.write.Exec("INSERT INTO junk VALUES (zeroblob(300000)); UPDATE orders SET note = note || '' WHERE rowid % 3 = 0"))
+			expect(t, each.post(fmt.Sprint(i), "c", 0, 1), int64(i+2))
+			each.checkIntegrity()
+		}
+	}
+}
+
+// Shrinking a file that soon grows again would wear out the flash.
+func TestOnlyMuchUnusedSpaceIsReleased(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		used, unused int
+		shrinks      bool
+	}{{0, 900_000, false}, {0, 1_100_000, true}, {2_600_000, 1_200_000, false}, {2_600_000, 1_400_000, true}} {
+		b := newBox(t)
+		check.Must(b.write.Exec("CREATE TABLE junk(data); INSERT INTO junk VALUES (zeroblob(?1)), (zeroblob(?2)); DELETE FROM junk WHERE rowid = 2", c.used, c.unused))
+		b.emptyLog()
+		before := b.measure().file
+		b.compact()
+		if after := b.measure().file; after < before != c.shrinks {
+			t.Errorf("%+v: the size goes from %d to %d", c, before, after)
+		}
+	}
+}
+
+func TestShrinkingLeavesADamagedBoxAlone(t *testing.T) {
+	t.Parallel()
+	for name, damage := range map[string]string{
+		"a lost table": "PRAGMA writable_schema = ON; DELETE FROM sqlite_schema WHERE name = 'stock'",
+		"a shared page": "PRAGMA writable_schema = ON;" +
+			" INSERT INTO sqlite_schema SELECT type, 'twin', 'twin', rootpage, 'CREATE TABLE twin(data)' FROM sqlite_schema WHERE name = 'junk'",
+		"a bad cell": "UPDATE sqlite_dbpage SET data = CAST(substr(data, 1, 8) || x'ffff' || substr(data, 11) AS BLOB)" +
+			" WHERE pgno = (SELECT pageno FROM dbstat WHERE name = 'orders' AND pagetype = 'leaf')",
+	} {
+		b := sparseBox(t, withLog)
+		check.Must(b.write.Exec(damage))
+		b.emptyLog()
+		before := b.measure().file
+		if err := b.Compact(t.Context()); !errors.Is(err, errLayout) || b.measure().file != before {
+			t.Errorf("%s: %v", name, err)
+		}
+		b.compact() // It pauses instead of failing again.
+	}
+}
+
+func TestShrinkingDoesNotDisturbAReader(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	b := sparseBox(t, withLog)
+	want := b.text(handlerData)
+	reader := check.Must(b.read.Begin())
+	check.NoError(t, reader.QueryRow("SELECT count(*) FROM letters").Scan(new(int)))
+	expect(t, b.Compact(t.Context()), errReaders)
+	var got string
+	check.NoError(t, errors.Join(reader.QueryRow(handlerData).Scan(&got), reader.Rollback()))
+	expect(t, got == want, true)
+	b = openBox(t, b.path)
+	b.compact()
+	if info := check.Must(os.Stat(b.path)); info.Size() > minUnused {
+		t.Errorf("the file has %d bytes", info.Size())
+	}
+	b.checkIntegrity()
+}
+
+// A test with a file of 1 GiB would take too long.
+func TestACutNeverEndsAtTheLockPage(t *testing.T) {
+	const spare = spareBytes / largestPage
+	m := &pageMap{pageBytes: largestPage, uses: []pageUse{{}, {kind: rootPage}}}
+	for page := range uint32(20) {
+		m.trunks = append(m.trunks, []uint32{page + 2})
+		m.uses = append(m.uses, pageUse{kind: freePage, parent: page})
+	}
+	m.uses = append(m.uses, pageUse{kind: lockPage}, pageUse{kind: linkedPage, parent: 1})
+	short := m.planCut(0)
+	expect(t, []any{short.last, short.more, short.placeOf(23)}, []any{uint32(21), true, uint32(2)})
+	whole := m.planCut(1000)
+	expect(t, []any{whole.last, whole.more, len(whole.swaps)}, []any{uint32(3 + spare), false, 2})
+}

@@ -41,7 +41,7 @@ type Status struct {
 }
 
 // Letters iterates over the letters posted to this box, oldest first. A letter that has reached a
-// final [State] remains listed for 30 days, or less on a nearly full disk, but its body is discarded.
+// final [State] remains listed for at least 30 days, unless the disk is nearly full, but its body is discarded.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		if err := b.usable(ctx, forReading); err != nil {

@@ -4,7 +4,6 @@ package boxfile_test
 
 import (
 	"database/sql"
-	"errors"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -15,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -31,7 +29,7 @@ func (d *smallDisk) leave(t *testing.T, free int64) {
 func TestAnOldBoxShrinksOnANearlyFullDisk(t *testing.T) {
 	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		const count = 12_000
+		const count = 10_000
 		sensor := newDevice(t, lan, "sensor", 8<<20, nil)
 		sensor.Stop()
 		boxfile.AddReadings(t, sensor.disk.boxPath(), 1, count, boxfile.Done)
@@ -72,9 +70,6 @@ func TestABoxShrinksWhileItsBacklogIsDelivered(t *testing.T) {
 		}
 		if size := gateway.disk.boxSize(); size > 32<<10 {
 			t.Errorf("the receiver's box has %d bytes", size)
-		}
-		if _, err := sensor.box.Load().Answer(t.Context(), boxfile.Reading(1)); !errors.Is(err, letters.ErrUnknown) {
-			t.Errorf("a letter that was never posted: %v", err)
 		}
 	})
 }

@@ -19,7 +19,7 @@ import (
 // A pack stays within one span and one block. These two sizes are part of the stored format.
 const (
 	packSpan  = 4096 // sequence numbers; lets List restore the order
-	packBlock = 256  // numbers in a lane; lets Status find the carrier
+	packBlock = 512  // numbers in a lane; lets Status find the carrier
 
 	// packEvery is the number of deliveries after which letters are packed again.
 	packEvery = 1024
@@ -111,6 +111,20 @@ func (f *File) packBetween(ctx context.Context, first, last int64) error {
 		lists = rest
 	}
 	return cmp.Or(err, ctx.Err())
+}
+
+// packOldest packs a batch near the oldest settled letter, and reports whether there was one. Call Load first.
+func (t *Tx) packOldest() (hasPacked bool, _ error) {
+	oldest, err := t.oldestSettled()
+	if err != nil {
+		return false, err
+	}
+	rows, err := t.tx.Query(selectPackable, oldest, min(oldest|(packSpan-1), t.tally.upTo-keptOutcomes), packBlock)
+	lists, err := collect(rows, err, func(list *string) []any { return []any{list} })
+	if err == nil {
+		_, err = t.packBatch(lists)
+	}
+	return len(lists) > 0, err
 }
 
 // packBatch packs as many of the listed letters as fit in a transaction, and returns the remaining lists.

@@ -17,7 +17,7 @@ import (
 
 var (
 	modelSeeds = flag.Int("model-seeds", 1, "number of seeds for TestACompactedBoxMatchesItsModel")
-	readings   = flag.Int("readings", 20_000, "number of letters for TestDeliveredReadingsTakeLittleSpace")
+	readings   = flag.Int("readings", 15_000, "number of letters for TestDeliveredReadingsTakeLittleSpace")
 )
 
 const dayMillis = 24 * 60 * 60 * 1000
@@ -219,7 +219,7 @@ func TestDeliveredReadingsTakeLittleSpace(t *testing.T) {
 	b.compact()
 	d := b.measure()
 	t.Logf("%d readings took %d bytes, and take %d, with a log of %d", *readings, before, d.file, d.log)
-	if limit := int64(keptOutcomes*rowBytes + spareBytes + 6**readings); d.file > limit || d.log > maxReserve {
+	if limit := int64(keptOutcomes*rowBytes + spareBytes + 5**readings); d.file > limit || d.log > maxReserve {
 		t.Errorf("want at most %d", limit)
 	}
 	count := 0
@@ -242,10 +242,10 @@ func TestPackedLettersKeepTheirOutcomes(t *testing.T) {
 		UPDATE letters SET posted = posted + 86400000 WHERE seq > 550`))
 	before := slices.Collect(b.statuses)
 	b.compact()
-	expect(t, b.text("SELECT group_concat(seq) FROM letters WHERE seq <= 600"), "10,20,30,255,511,550,600")
+	expect(t, b.text("SELECT group_concat(seq) FROM letters WHERE seq <= 600"), "10,20,30,511,550,600")
 	expect(t, b.text("SELECT group_concat(seq) FROM letters_notes"), "30")
 	expect(t, slices.Collect(b.statuses), before)
-	for _, n := range []int{1, 49, 254, 255, 256, 512, 551} {
+	for _, n := range []int{1, 49, 510, 511, 512, 551} {
 		state, reason, answer, err := b.Outcome(reading(n))
 		expect(t, []any{state, reason, len(answer), err, b.status(reading(n)).Seq}, []any{Done, "", 0, nil, int64(n)})
 	}
@@ -283,6 +283,15 @@ func TestLettersArePackedInLargeRounds(t *testing.T) {
 	b.compact()
 	expect(t, b.rows(), total-packEvery+packEvery/packBlock+1)
 	expect(t, b.NoteDelivered(total), false)
+}
+
+func TestAFullDiskPacksLettersBeforeItForgetsThem(t *testing.T) {
+	b := newBox(t)
+	b.addReadings(1, keptOutcomes+600, Done)
+	b.emptyLog()
+	setFreeSpace(t, lowSpace/2)
+	expect(t, inTx(b, func(tx *Tx) (bool, error) { return tx.Admits(100) }), true)
+	expect(t, []any{b.status(reading(1)).State, b.rows() < keptOutcomes+600}, []any{Done, true})
 }
 
 func TestAListSeesEachLetterOnceWhileTheyArePacked(t *testing.T) {

@@ -224,8 +224,12 @@ func (t *Tx) oldestSettled() (seq int64, err error) {
 }
 
 // forgetEarly deletes a batch of the oldest settled letters, or of the replies of receipts if those are older.
+// If letters can still be packed, it does that instead.
 func (t *Tx) forgetEarly(upTo int64) error {
 	if _, err := t.Load(); err != nil {
+		return err
+	}
+	if hasPacked, err := t.packOldest(); hasPacked || err != nil {
 		return err
 	}
 	b, err := t.batch(bodyBytes, "seq > ? AND seq <= ? AND NOT "+unsettled+" ORDER BY seq", t.tally.pendingUpTo, upTo)

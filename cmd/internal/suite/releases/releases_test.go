@@ -13,6 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -138,6 +141,35 @@ func TestLettersBetweenReleases(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A device can fall back to the release, and upgrade again.
+func TestTheReleaseUsesACompactedBox(t *testing.T) {
+	const count = 10_000
+	old := released(t)
+	t.Parallel()
+	m := &mesh{T: t, dir: t.TempDir()}
+	path := filepath.Join(m.dir, "ann.db")
+	m.start(old, "post", "@print", "queued", "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
+	check.NoError(t, sqlitefile.Exec(path, fmt.Sprintf(`WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < %d)
+		INSERT INTO letters(key, chain, peer, service, posted, expires, state, size)
+		SELECT hex(zeroblob(16)) || '-' || i, chain, peer, service, posted, expires, 'done', 1 FROM n, letters WHERE seq = 1`, count)))
+	check.NoError(t, boxfile.Use(t.Context(), path, func(f *boxfile.File) error { return f.Compact(t.Context()) }))
+	if size := check.Must(os.Stat(path)).Size(); size > 1<<20 {
+		t.Errorf("the box has %d bytes", size)
+	}
+	bob := m.join(current, "inbox", "--service=print", "--box=bob.db")
+	m.start(old, "post", "@print", "fallback", "--box=ann.db", wait).Finish(fields{"state": "done"})
+	m.start(current, "post", "@print", "upgraded", "--box=ann.db", wait).Finish(fields{"state": "done"})
+	for _, want := range []string{"queued", "fallback", "upgraded"} {
+		if got := bob.Expect(fields{"type": "LETTER"}); got["text"] != want {
+			m.Errorf("got %v, want %q", got, want)
+		}
+	}
+	listed := check.Must(m.command(current, "letters", "ls", "--all", "--json", "--box=ann.db").Output())
+	if got := bytes.Count(listed, []byte(`"state":"done"`)); got != count+3 {
+		t.Errorf("%d letters are listed as delivered, want %d", got, count+3)
+	}
 }
 
 func TestLeaseBetweenReleases(t *testing.T) {

@@ -285,6 +285,19 @@ func TestLettersArePackedInLargeRounds(t *testing.T) {
 	expect(t, b.NoteDelivered(total), false)
 }
 
+func TestTheLatestLettersArePackedOnceTheyAreOld(t *testing.T) {
+	t.Parallel()
+	b := newBox(t)
+	b.addReadings(1, packSpan-1, Done)
+	b.compact()
+	b.addReadings(packSpan, packSpan+keptOutcomes-1, Done)
+	for seq := range int64(keptOutcomes) {
+		b.NoteDelivered(packSpan + seq)
+	}
+	b.compact()
+	expect(t, b.rows(), keptOutcomes+packSpan/packBlock)
+}
+
 func TestAFullDiskPacksLettersBeforeItForgetsThem(t *testing.T) {
 	b := newBox(t)
 	b.addReadings(1, keptOutcomes+600, Done)

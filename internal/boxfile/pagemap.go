@@ -38,7 +38,7 @@ const (
 // A pageUse says what refers to a page.
 type pageUse struct {
 	parent uint32 // the page that points to a linked page, or the index of a free page's trunk
-	offset uint16 // of the pointer in the parent
+	offset uint16 // where the pointer is in the parent
 	kind   pageKind
 }
 

@@ -145,10 +145,12 @@ func TestLettersBetweenReleases(t *testing.T) {
 
 // A device can fall back to the release, and upgrade again.
 func TestTheReleaseUsesACompactedBox(t *testing.T) {
+	withRelease(t, useCompactedBox)
+}
+
+func useCompactedBox(m *mesh, old string) {
 	const count = 10_000
-	old := released(t)
-	t.Parallel()
-	m := &mesh{T: t, dir: t.TempDir()}
+	t := m.T
 	path := filepath.Join(m.dir, "ann.db")
 	m.start(old, "post", "@print", "queued", "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
 	check.NoError(t, sqlitefile.Exec(path, fmt.Sprintf(`WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < %d)

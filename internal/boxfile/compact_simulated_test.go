@@ -105,7 +105,7 @@ func crashesOf(t *testing.T, disk *smallDisk, do func(*boxfile.File) error) (pat
 	beforeWrite.Store(new(func() {
 		hasShrunk := disk.boxSize() < size
 		size = disk.boxSize()
-		if writes++; writes%(1999/max(*seeds, 1)) != 0 && !hasShrunk {
+		if writes++; writes%1999 != 0 && !hasShrunk {
 			return
 		}
 		path := filepath.Join(t.TempDir(), "box.db")

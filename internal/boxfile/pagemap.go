@@ -107,9 +107,11 @@ func mapPages(ctx context.Context, tx *sql.Tx) (*pageMap, error) {
 }
 
 // require records errLayout unless a condition holds, and reports whether there has been no error.
+//
+//go:noinline // saves space
 func (m *pageMap) require(holds bool) bool {
-	if !holds {
-		m.err = cmp.Or(m.err, errLayout)
+	if !holds && m.err == nil {
+		m.err = errLayout
 	}
 	return m.err == nil
 }
@@ -117,6 +119,8 @@ func (m *pageMap) require(holds bool) bool {
 func (m *pageMap) has(page uint32) bool { return page > 0 && int64(page) < int64(len(m.uses)) }
 
 // claim records the use of a page, which must be its only one.
+//
+//go:noinline // saves space
 func (m *pageMap) claim(page uint32, use pageUse) bool {
 	if m.require(m.has(page) && m.uses[page].kind == unseenPage) {
 		m.uses[page] = use
@@ -134,6 +138,8 @@ func (m *pageMap) page(page uint32) (data []byte) {
 }
 
 // number reads a big-endian number of one or two bytes.
+//
+//go:noinline // saves space
 func (m *pageMap) number(data []byte, at, size int) (n int) {
 	if m.require(at+size <= len(data)) {
 		for _, b := range data[at : at+size] {
@@ -143,6 +149,9 @@ func (m *pageMap) number(data []byte, at, size int) (n int) {
 	return n
 }
 
+// pointer reads a page number.
+//
+//go:noinline // saves space
 func (m *pageMap) pointer(data []byte, at int) uint32 {
 	if !m.require(at+4 <= len(data)) {
 		return 0

@@ -218,7 +218,7 @@ func (s *salvager) readLeaves(t table) {
 
 // usedLeaves returns the leaf pages of all tables. Free pages still contain letters that have been delivered, so it
 // returns nothing if their list is damaged.
-func (s *salvager) usedLeaves() []int {
+func (s *salvager) usedLeaves() []uint32 {
 	tx, err := s.old.Begin()
 	if !s.ok(err) {
 		return nil
@@ -229,9 +229,9 @@ func (s *salvager) usedLeaves() []int {
 		return nil
 	}
 	rows, err := tx.Query("SELECT pgno FROM sqlite_dbpage WHERE substr(data, 1, 1) = x'0d'")
-	leaves, err := collect(rows, err, func(page *int) []any { return []any{page} })
+	leaves, err := collect(rows, err, func(page *uint32) []any { return []any{page} })
 	s.ok(err)
-	return slices.DeleteFunc(leaves, func(page int) bool { return page >= len(m.uses) || m.uses[page].kind == freePage })
+	return slices.DeleteFunc(leaves, func(page uint32) bool { return !m.has(page) || m.uses[page].kind == freePage })
 }
 
 // readRows reads the rows that a clause selects, and reports whether it has reached their end.

@@ -16,7 +16,7 @@ import (
 // the last pages into free ones, and truncates the file. Each step is an ordinary transaction on the table
 // sqlite_dbpage, so it is as safe from crashes and other programs as any other.
 const (
-	// minUnused is the least unused space that is worth shrinking for. It must also be a third of the file.
+	// minUnused is the least unused space that is worth shrinking for. It must also be a fifth of the file.
 	minUnused = 1 << 20
 	// spareBytes stay in the file, for the letters that are posted until the next ones are packed.
 	spareBytes = packEvery * rowBytes
@@ -37,7 +37,7 @@ func (f *File) shrink(ctx context.Context) error {
 		return err
 	}
 	used := (pages - free) * f.pageBytes
-	isWorthIt := f.measure().file-used >= max(minUnused, used/2)
+	isWorthIt := f.measure().file-used >= max(minUnused, used/4)
 	more := isWorthIt && pages-free <= maxUsedPages && time.Since(f.shrinkFailed) >= shrinkPause
 	for more {
 		var err error

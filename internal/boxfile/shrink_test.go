@@ -72,7 +72,7 @@ func TestOnlyMuchUnusedSpaceIsReleased(t *testing.T) {
 	for _, c := range []struct {
 		used, unused int
 		shrinks      bool
-	}{{0, 900_000, false}, {0, 1_100_000, true}, {2_600_000, 1_200_000, false}, {2_600_000, 1_400_000, true}} {
+	}{{0, 900_000, false}, {0, 1_100_000, true}, {4_800_000, 1_100_000, false}, {4_800_000, 1_300_000, true}} {
 		b := newBox(t)
 		check.Must(b.write.Exec("CREATE TABLE junk(data); INSERT INTO junk VALUES (zeroblob(?1)), (zeroblob(?2)); DELETE FROM junk WHERE rowid = 2", c.used, c.unused))
 		b.emptyLog()

@@ -22,8 +22,16 @@ func BenchmarkArchive(b *testing.B) {
 			b.Run("start", func(b *testing.B) { benchmarkStart(b, d) })
 			b.Run("search", func(b *testing.B) {
 				measure(b, func() {}, func() {
-					if found := d.host.Search("no such words", 50); len(found) > 0 {
+					if found := search(d.host, "no such words", 50); len(found) > 0 {
 						b.Fatalf("found %v", found)
+					}
+				})
+			})
+			b.Run("search with many matches", func(b *testing.B) {
+				measure(b, func() {}, func() {
+					found, _ := d.host.Search("e", Message{}, 50)
+					if _, hasOlder := d.host.Search("e", found[0], 50); !hasOlder {
+						b.Fatal("there are only two pages")
 					}
 				})
 			})

@@ -185,6 +185,9 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.people.SetNode(c.node)
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.host.name = model.ValidName(c.node.Name())
+	if c.HasEndedLinks() {
+		c.lockOutDevices()
+	}
 	c.takeOver(opt)
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {

@@ -30,7 +30,7 @@ func TestDeletionsByPeersShareARewrite(t *testing.T) {
 		bob.delete("secret0")
 		check.Equal(t, "after the first deletion", ann.filesWith("secret0"), "")
 		bob.delete("secret1")
-		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 2)
+		check.Equal(t, "messages", len(search(ann.seat(), "secret", 4)), 2)
 		check.Equal(t, "right after the second", ann.filesWith("secret1"), history.JournalFile)
 		time.Sleep(4 * time.Second)
 		check.Equal(t, "later", ann.filesWith("secret1"), "")
@@ -43,7 +43,7 @@ func TestDeletionsByPeersShareARewrite(t *testing.T) {
 		ann.must(os.WriteFile(ann.path(history.JournalFile), atCrash, 0o600))
 		ann.restart()
 		check.Equal(t, "after a crash", ann.filesWith("secret2"), "")
-		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 1)
+		check.Equal(t, "messages", len(search(ann.seat(), "secret", 4)), 1)
 	})
 }
 

@@ -160,7 +160,7 @@ func (o *deletingOffice) step(text string) {
 		o.said = append(o.said, text)
 		d.must(d.seat().Attach(ctx, FirstRoom, text, strings.NewReader(text)))
 		time.Sleep(time.Second)
-		if file, err := next.seat().Fetch(ctx, d.seat().Search(text, 1)[0].ID, nil); err == nil { // unless partitioned
+		if file, err := next.seat().Fetch(ctx, search(d.seat(), text, 1)[0].ID, nil); err == nil { // unless partitioned
 			file.Close()
 		}
 	case n < 60 || len(messages) == 0:

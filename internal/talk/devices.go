@@ -30,6 +30,8 @@ type Device struct {
 	Guest string    `json:"guest,omitempty"` // the ID of the seat's guest, or "" for the host
 	Label string    `json:"label,omitempty"` // such as "Firefox on Android"
 	Added time.Time `json:"added,omitzero"`
+	// NeedsLink means that a guest's device has no access until Chat.Readmit is called.
+	NeedsLink bool `json:"needs_link,omitempty"`
 }
 
 // A linkedDevice is a Device that has not been revoked yet.
@@ -99,7 +101,7 @@ func (c *Chat) SeatOfDevice(id string) (seat *Seat, access context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d := c.device(id)
-	if d == nil {
+	if d == nil || d.NeedsLink {
 		return nil, nil
 	}
 	return c.seatOf(d.Guest), d.access

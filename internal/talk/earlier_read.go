@@ -18,7 +18,7 @@ type Reader interface {
 	Messages(room string, n int) []Message
 	Before(room string, order int64, n int) []Message
 	Around(id string, order int64, n int) (found []Message, hasOlder, hasNewer bool)
-	Search(words string, n int) []Message
+	Search(words string, before Message, n int) (found []Message, hasOlder bool)
 	Unread(room string) int
 	UnreadMessages(room string) []Message
 	MarkRead(room string, matches func(Message) bool)
@@ -86,22 +86,18 @@ func prepend(earlier []*Message, present []Message) []Message {
 }
 
 // Search is like Seat.Search.
-func (x *Earlier) Search(words string, n int) []Message {
+func (x *Earlier) Search(words string, before Message, n int) (found []Message, hasOlder bool) {
 	q := newQuery(words)
-	var found []Message
+	page := &resultPage{before: before, size: n}
+	x.chat.host.search(q, page)
 	for _, messages := range x.current().byRoom {
-		limit := len(found) + n
 		for _, m := range slices.Backward(messages) {
-			if len(found) == limit {
-				break
-			}
-			if q.matches(&record{Name: m.From.Name, File: m.File, Text: m.Text}) {
-				found = append(found, *m)
+			if page.mayInclude(m.Time) && q.matches(&record{Name: m.From.Name, File: m.File, Text: m.Text}) {
+				page.add(*m)
 			}
 		}
 	}
-	slices.Reverse(found)
-	return latestOf(append(found, x.chat.host.Search(words, n)...), n)
+	return page.result()
 }
 
 // Unread is like Seat.Unread.

@@ -51,16 +51,17 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 
 		earlier := ann.encrypt()
 		ann.say("new")
-		found := earlier.Search("old", 9)
+		found := search(earlier, "old", 9)
 		check.Equal(t, "found", joinTexts(found), "old alarm code,old whisper,old party,old and queued")
-		check.Equal(t, "the latest that are found", joinTexts(earlier.Search("old", 2)), "old party,old and queued")
+		check.Equal(t, "found page by page", joinTexts(searchAll(earlier, "old", 1)), joinTexts(found))
+		check.Equal(t, "the latest that are found", joinTexts(search(earlier, "old", 2)), "old party,old and queued")
 		check.Equal(t, "the party", len(found[2].Party.Others), 2)
 		check.Equal(t, "it lists the author", slices.ContainsFunc(found[2].Party.Others, func(w Who) bool { return w.Name == "ann" }), false)
 		check.Equal(t, "the conversations", joinTexts(earlier.Latest()), "old and queued,,old party")
 		check.Equal(t, "the queued whisper", found[3].State, Failed)
 		check.Equal(t, "its conversation", found[3].Conversation().ID(), "~"+Conversation{With: found[1].From}.ID())
 		check.Equal(t, "the room", joinTexts(earlier.Messages(FirstRoom, -1)), "old alarm code,,new")
-		attached := earlier.Search("floor", 1)[0]
+		attached := search(earlier, "floor", 1)[0]
 		saved := filepath.Join(t.TempDir(), "plan")
 		check.Must(ann.current().Export(ctx, attached, saved))
 		wantContains(t, string(check.Must(os.ReadFile(saved))), "floor plan")
@@ -102,10 +103,10 @@ func TestEveryStateSurvivesANewPassphrase(t *testing.T) {
 		earlier := ann.encrypt()
 		earlier.MarkRead(Whispers, func(m Message) bool { return m.Text == "first" })
 		for text, want := range map[string]State{"arrived": Delivered, "alone": Failed, "party": Failed, "a.png": Failed} {
-			check.Equal(t, text, earlier.Search(text, 1)[0].State, want)
-			check.Equal(t, "its batch", earlier.Search(text, 1)[0].Batch, Batch{})
+			check.Equal(t, text, search(earlier, text, 1)[0].State, want)
+			check.Equal(t, "its batch", search(earlier, text, 1)[0].Batch, Batch{})
 		}
-		check.Equal(t, "members who miss it", strings.Count(earlier.Search("party", 1)[0].Reason, "will not be sent"), 2)
+		check.Equal(t, "members who miss it", strings.Count(search(earlier, "party", 1)[0].Reason, "will not be sent"), 2)
 		earlier = ann.encrypt()
 		check.Equal(t, "unread after a restart", joinTexts(earlier.UnreadMessages(Whispers)), "second")
 		whisperFrom(t, check.Must(ann.current().Admit(tomID, "Tom")), "ann", "present")

@@ -256,12 +256,12 @@ func (c *Chat) reportMove(what string, from *meshdir.Dir, waiting int, err error
 		c.notice("Cannot move your notes from %s: %v. Fix that, and start this chat again.", dir, err)
 		return
 	}
-	move := "Your " + what + " came along from your previous passphrase."
+	move := "Your " + what + " came along from your previous chat."
 	history := "earlier history"
 	switch {
-	case filepath.Base(dir) == OpenMeshDir:
+	case c.state.mesh.IsOpenRelative(from):
 		move = "Your " + what + " came along from your unencrypted chat."
-	case c.state.mesh.IsReplacedBy(from):
+	case c.state.mesh.IsReplacedBy(from) && !c.state.mesh.WasRemembered(): // a typo replaces nothing
 		move = "This chat is back on a passphrase that you had replaced. Your " + what + " came along from the newer one."
 		history = "history from there"
 	}

@@ -110,7 +110,7 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	check.Equal(t, "notices of the second start", l.use("one"), "")
 
 	l.note("the second note")
-	wantContains(t, l.use("two"), "your previous passphrase")
+	wantContains(t, l.use("two"), "your previous chat")
 	check.NoError(t, l.Host().Rename("Ann Lee"))
 	notes = wantTexts(t, l.Host(), Whispers, "the first note", "the second note")
 	check.NoError(t, l.Host().Delete(ctx, notes[0].ID))
@@ -130,7 +130,7 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 }
 
 func TestAReturnIsNotCalledAChangeOfPassphrase(t *testing.T) {
-	const fallback, change = "back on a passphrase that you had replaced", "came along from your previous passphrase"
+	const fallback, change = "back on a passphrase that you had replaced", "came along from your previous chat"
 	l := newLaptop(t)
 	l.use("one")
 	l.use("two")
@@ -155,7 +155,7 @@ func TestAnUnencryptedChatNeitherReplacesAPassphraseNorIsReplaced(t *testing.T) 
 	l.use("two")
 	l.use("")
 	l.BringNotes()
-	wantContains(t, l.notices(), "came along from your previous passphrase")
+	wantContains(t, l.notices(), "came along from your previous chat")
 }
 
 func TestANewPassphraseShortensOnlyANewRetention(t *testing.T) {

@@ -44,7 +44,7 @@ func TestPagesOfHistory(t *testing.T) {
 	if got := texts(slices.Concat(first, before, last)); !slices.Equal(got, []string{"1", "2", "2", "2", "3", "4"}) || len(before) != 3 {
 		t.Errorf("got %q", got)
 	}
-	check.Equal(t, "found", texts(c.Host().Search("2", 2)), []string{"2", "2"})
+	check.Equal(t, "found", texts(search(c.Host(), "2", 2)), []string{"2", "2"})
 }
 
 // The sample was written with version 1, and must never change.

@@ -143,7 +143,7 @@ func TestNotesOutliveMessages(t *testing.T) {
 	d.restart(Options{})
 	d.want(FirstRoom)
 	note := d.want(Whispers, "safe code")[0]
-	check.Equal(t, "found", len(d.host.Search("safe", 9)), 1)
+	check.Equal(t, "found", len(search(d.host, "safe", 9)), 1)
 	check.Equal(t, "expired text on disk", d.isOnDisk("gossip"), false)
 
 	d.must(d.host.Delete(t.Context(), note.ID))
@@ -234,7 +234,7 @@ func TestPagesSpanTheArchive(t *testing.T) {
 	wantTexts(t, mia, FirstRoom, want[15:]...)
 	_, isVisible := mia.Message(paged[0].ID)
 	check.Equal(t, "a guest sees an archived message", isVisible, false)
-	check.Equal(t, "a guest finds", len(mia.Search("ann", 99)), 5)
+	check.Equal(t, "a guest finds", len(search(mia, "ann", 99)), 5)
 	check.Equal(t, "days offered to peers", len(d.room(FirstRoom).Days()), 5)
 }
 

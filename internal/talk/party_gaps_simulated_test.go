@@ -50,7 +50,7 @@ func TestAReplyShowsThatAMessageIsMissing(t *testing.T) {
 				second.restart()
 				carol.restart()
 				wantMissing("")
-				check.Equal(t, "has the answer", len(carol.seat().Search("answer", 9)), 1)
+				check.Equal(t, "has the answer", len(search(carol.seat(), "answer", 9)), 1)
 			})
 		})
 	}

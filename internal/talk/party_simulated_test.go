@@ -41,7 +41,7 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 			defer stop()
 			m := wantTexts(t, s, Whispers, "secret")[0]
 			check.Equal(t, "IDs", m.ID+m.Party.ID, id+party.ID)
-			check.Equal(t, "found", len(s.Search("secret", 9)), 1)
+			check.Equal(t, "found", len(search(s, "secret", 9)), 1)
 		}
 		time.Sleep(time.Second)
 		wantStates(t, ann.seat(), Delivered)

@@ -4,16 +4,24 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
-// text, author or file name, oldest first. It ignores case and accents.
+// text, author or file name, oldest first. It ignores case and accents. To get older ones, pass the first
+// result as before, of which only Time, Order and ID count. Otherwise, pass a message without an ID.
 //
 // The chat continues while a search runs. Guests search one at a time, so that together they use at most
 // one CPU, and each guest has only one place in that queue.
-func (s *Seat) Search(words string, n int) []Message {
+func (s *Seat) Search(words string, before Message, n int) (found []Message, hasOlder bool) {
+	page := &resultPage{before: before, size: n}
+	s.search(newQuery(words), page)
+	return page.result()
+}
+
+func (s *Seat) search(q *query, page *resultPage) {
 	c := s.chat
 	if s.guest != "" {
 		s.searching.Lock()
@@ -21,27 +29,58 @@ func (s *Seat) Search(words string, n int) []Message {
 		c.guestSearching.Lock()
 		defer c.guestSearching.Unlock()
 	}
-	q := newQuery(words)
-	var found []Message
 	for _, entries := range s.searchable() {
-		limit := len(found) + n
 		for _, e := range slices.Backward(entries) {
-			if len(found) == limit || c.ctx.Err() != nil {
-				break
+			if c.ctx.Err() != nil {
+				return
 			}
-			if q.matches(&e.Record) { // safe without mu: a record never changes
-				found = s.appendIfShown(found, e)
+			// This is safe without mu, because neither the record nor the time of an entry changes.
+			if page.mayInclude(e.ShownTime()) && q.matches(&e.Record) {
+				page.add(s.appendIfShown(nil, e)...)
 			}
 		}
 	}
-	slices.Reverse(found) // keeps the order of a room among messages with the same time
-	return latestOf(found, n)
 }
 
-// latestOf sorts messages by time, and returns the last n.
-func latestOf(found []Message, n int) []Message {
-	slices.SortStableFunc(found, func(a, b Message) int { return a.Time.Compare(b.Time) })
-	return found[max(0, len(found)-n):]
+// A resultPage collects the latest results of a search that precede a message. The order of a room is not quite
+// that of its times, so a search cannot stop early. It skips the text of what is too old for the page instead.
+type resultPage struct {
+	before   Message
+	size     int
+	found    []Message
+	hasOlder bool // found has been trimmed, and starts with the oldest message that was kept
+}
+
+// compareResults has the precision of the times that a browser gets.
+func compareResults(a, b Message) int {
+	return cmp.Or(cmp.Compare(a.Time.UnixMilli(), b.Time.UnixMilli()), a.Compare(b))
+}
+
+func (p *resultPage) mayInclude(t time.Time) bool {
+	isTooNew := p.before.ID != "" && t.UnixMilli() > p.before.Time.UnixMilli()
+	isTooOld := p.hasOlder && t.UnixMilli() < p.found[0].Time.UnixMilli()
+	return !isTooNew && !isTooOld
+}
+
+func (p *resultPage) add(matches ...Message) {
+	for _, m := range matches {
+		if p.before.ID == "" || compareResults(m, p.before) < 0 {
+			p.found = append(p.found, m)
+		}
+	}
+	if len(p.found) > 2*p.size {
+		p.result()
+	}
+}
+
+// result sorts and trims the page. Its size must be positive.
+func (p *resultPage) result() (found []Message, hasOlder bool) {
+	slices.SortFunc(p.found, compareResults)
+	if extra := len(p.found) - p.size; extra > 0 {
+		p.found = slices.Delete(p.found, 0, extra)
+		p.hasOlder = true
+	}
+	return p.found, p.hasOlder
 }
 
 // searchable returns copies of the lists of recent and of archived entries that the seat sees, for each room.

@@ -53,6 +53,7 @@ type state struct {
 	previous, inherited meshdir.Settings // see previousSettings
 	origin              *meshdir.Dir     // see meshdir.Dir.Previous
 	inheritedRooms      []string         // see inheritRooms
+	hasSwitched         bool             // see HasSwitched
 
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
 

@@ -101,7 +101,7 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 		if from := bob.want(Whispers, "for the host", "for Mia", "from Tom")[2].From; from.String() != "Tom (guest of ann)" {
 			t.Errorf("it is from %s", from)
 		}
-		if _, ok := tom.Message(private.ID); ok || len(tom.Search("host", 9)) > 0 || len(ann.seat().Search("HOST ann", 9)) > 0 {
+		if _, ok := tom.Message(private.ID); ok || len(search(tom, "host", 9)) > 0 || len(search(ann.seat(), "HOST ann", 9)) > 0 {
 			t.Error("a whisper is found by the wrong seat or words")
 		}
 		for _, ev := range events.Take() {

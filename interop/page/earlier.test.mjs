@@ -97,7 +97,8 @@ test("one encrypts and keeps her draft, and the other two are told", async () =>
 test("after one has left, the others read and search everything, and nobody else gets it", async () => {
   await button(ann.page, "Encryption").click();
   await showWays(ann.page);
-  second = await create(ann.page, "Create a new passphrase");
+  await button(ann.page, "Create a new passphrase").click();
+  second = await create(ann.page, "Create it");
   await button(bob.page, "I have it").click();
   await stop(cat);
   await reloads(bob.page, () => enter(bob.page, second));

@@ -71,7 +71,7 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
 
 test("a colleague enters it, and recovers from typos", async () => {
   const { page } = bob;
-  await button(page, "Enter the passphrase").click();
+  await button(page, "I have it").click();
   await enter(page, passphrase.slice(0, -2));
   await shows(page, "with a typo");
   await inspectBoth(page, "typo");

@@ -38,7 +38,7 @@ trap 'rm -r "$bin"' EXIT
 go build -ldflags=-w -o "$bin/zyre" ../../cmd/zyre
 unset DBUS_SESSION_BUS_ADDRESS # keeps notifications off the desktop
 export ZYRE=$bin/zyre SCENE=$bin/scene CHROMIUM
-node --test --test-concurrency=2 --test-timeout=900000 absence.test.mjs chat.test.mjs earlier.test.mjs encrypt.test.mjs keep.test.mjs privacy.test.mjs reading.test.mjs window.test.mjs
+node --test --test-concurrency=2 --test-timeout=900000 absence.test.mjs chat.test.mjs earlier.test.mjs encrypt.test.mjs keep.test.mjs lockout.test.mjs privacy.test.mjs reading.test.mjs window.test.mjs
 node --test --test-timeout=900000 files.test.mjs
 (($# == 0)) || exit 0
 

@@ -32,14 +32,10 @@ commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
 Rooms share %d days of history, up to %d messages per person. You receive
 what was said while you were offline, and a whisper (private message) is queued
-until its recipient reconnects. --keep sets how long this chat stores messages;
-notes to yourself never expire.
+until its recipient reconnects.
 
 /file offers files or directories to the room, and /send offers them to one
-person; both accept wildcards. Each offer has a number, which you pass to /get
-to download it: /get 3, /get 3-7 or /get all. With --inbox DIR, files sent to
-a room are saved automatically in DIR/@ROOM. --reserve, --max-file and
---max-inbox also apply to /get and to uploads from guests.
+person. Each offer has a number, which you pass to /get to download it.
 
 Marks show whether you can trust a name:
 
@@ -47,21 +43,16 @@ Marks show whether you can trust a name:
   ~ann   not authenticated
   » ann  history that was forwarded by someone other than its author
 
---open also shows the chat in your browser, and needs no terminal. If the chat
-is already running, --open opens another browser window for that chat. With
---json, zyre prints the window's one-time URL instead of starting a browser.
-Unless you pass security options, every start reuses those of your last
-encrypted chat; --open, --background and --autostart reuse its other options
-too. Without a window, whispers and mentions appear as desktop notifications.
+--open also shows the chat in your browser, and needs no terminal. With --json,
+zyre prints the window's one-time URL instead of starting a browser. --web
+prints a link and a QR code with which guests can join from a browser, without
+installing zyre.
 
 The window can encrypt the chat with a passphrase, which it saves in the state
-directory. Later starts use that passphrase unless you have a roster or pass
-security options; --secret-file= starts an unencrypted chat for one run. After a
-change of passphrase, you can still read and search the earlier history, which
-is not sent to anybody.
-
---web prints a link and a QR code with which guests can join from a browser,
-without installing zyre.
+directory. Later starts reuse the security of your last encrypted chat, unless
+you have a roster or pass security options; --secret-file= starts an unencrypted
+chat for one run. After a change of passphrase, you can still read the earlier
+history, but guests and linked devices need a new link.
 
 If standard input is not a terminal, the chat waits up to --wait for a peer and
 then handles each line as if it were typed. It exits at the end of the input,
@@ -286,10 +277,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	}
 	s.keep = 0
 	started(core)
-	otherPassphrase := s.compareWithLast(cmd, cfg.Security)
-	if otherPassphrase == "" { // Otherwise, one stale login would end the warning.
-		s.recordRun(cmd, core)
-	}
+	otherPassphrase := s.remember(cmd, core, cfg)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()

@@ -179,8 +179,8 @@ func (s *settings) reuseFlags(cmd *cobra.Command, flags []string) error {
 
 // recordRun makes a chat the one that the menu entry returns to. A chat with its own --state and no
 // security options is a second chat, unless it starts at login. An unencrypted chat never replaces an encrypted one,
-// and one that admits everybody never replaces a private one.
-func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) {
+// and one that admits everybody never replaces a private one. It reports whether the chat's flags were recorded.
+func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) bool {
 	dir := core.Dir()
 	isEncrypted := core.IsEncrypted()
 	root := cli.DefaultChatState()
@@ -189,9 +189,10 @@ func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) {
 	replacesLast := s.choseSaved && last.value("state") == string(s.passphrases(cmd))
 	isSecond := cmd.Flags().Changed("state") && !hasOwnSecurity && !s.background && !replacesLast
 	if !s.isPerson(cmd) || isSecond || dir == "" || root == "" {
-		return
+		return false
 	}
-	run := LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: s.flagsExcept(profileFlags, guestFlags)}
+	flags := s.flagsExcept(profileFlags, guestFlags)
+	run := LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: flags}
 	if !s.open && isBesideOther(dir) {
 		s.notices = append(s.notices, "You already have a chat running, with other security options or another cluster. "+
 			"This one has a different identity and history. To reach the running chat, quit and run zyre chat --open.")
@@ -208,7 +209,9 @@ func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) {
 	}
 	if err := run.Save(root); err != nil {
 		s.notices = append(s.notices, "The menu entry will not remember this chat's options: "+err.Error()+".")
+		return false
 	}
+	return slices.Equal(run.Flags, flags)
 }
 
 // flagsExcept returns the flags in effect, without modeFlags and the omitted ones.

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -107,6 +108,43 @@ func (r LastRun) hasOwnSecurity() bool {
 	return r.IsEncrypted && filepath.Base(r.value(secretFlag)) != secrets.ChatPassphrase
 }
 
+// isLike reports whether the recorded chat has the same state directory and cluster as this one.
+func (s *settings) isLike(cmd *cobra.Command, last LastRun) bool {
+	lastRoot := cmp.Or(last.value("state"), cli.Absolute(cli.DefaultChatState()))
+	return lastRoot == string(s.passphrases(cmd)) && last.value("cluster") == cmd.Flag("cluster").Value.String()
+}
+
+// remember records a chat that has just started. If later starts will use its passphrase, that completes a switch to
+// it. It returns a warning if the user may not want that passphrase.
+func (s *settings) remember(cmd *cobra.Command, core *talk.Chat, cfg zyre.Config) (warning string) {
+	if warning = s.compareWithLast(cmd, cfg.Security); warning != "" {
+		return warning // If the chat were recorded, one stale login would end the warning.
+	}
+	isRecorded := s.recordRun(cmd, core)
+	if cfg.Security == nil || cfg.Security.Secret == "" {
+		return ""
+	}
+	isChosen := s.handover != nil
+	if !isChosen && talk.IsReplaced(cmp.Or(s.stateRoot(cmd), cli.DefaultChatState()), cfg) {
+		warning = fmt.Sprintf("You had replaced the passphrase in %s. Everybody who ever had it can read along, and your "+
+			"colleagues may be using a newer one.", cli.Absolute(cmd.Flag(secretFlag).Value.String()))
+	}
+	if isChosen || isRecorded || s.isDefault(cmd, cfg.Security.Secret) {
+		if err := core.RememberPassphrase(); err != nil {
+			s.notices = append(s.notices, "The links for guests and devices of your earlier passphrases may still work: "+err.Error()+".")
+		}
+	}
+	return warning
+}
+
+// isDefault reports whether a start without security options would use the passphrase of this chat.
+func (s *settings) isDefault(cmd *cobra.Command, passphrase string) bool {
+	if last, _ := ReadLastRun(cli.DefaultChatState()); last.hasOwnSecurity() && s.isLike(cmd, last) {
+		return containsPassphrase(last.value(secretFlag), passphrase)
+	}
+	return s.usesSaved(cmd)
+}
+
 // compareWithLast returns a warning if the chat has got its passphrase from the window, a variable or the login item,
 // and the last chat of its state directory and cluster had another. The user's own command line is not questioned.
 func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) string {
@@ -114,11 +152,9 @@ func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) 
 		return ""
 	}
 	last, _ := ReadLastRun(cli.DefaultChatState()) // recordRun replaces a damaged record
-	lastRoot := cmp.Or(last.value("state"), cli.Absolute(cli.DefaultChatState()))
 	theirs := last.value(secretFlag)
 	ours := cli.Absolute(cmd.Flag(secretFlag).Value.String())
-	isRelated := lastRoot == string(s.passphrases(cmd)) && last.value("cluster") == cmd.Flag("cluster").Value.String()
-	if theirs == "" || theirs == ours || !isRelated {
+	if theirs == "" || theirs == ours || !s.isLike(cmd, last) {
 		return ""
 	}
 	var source, remedy string
@@ -153,7 +189,7 @@ func containsPassphrase(path, passphrase string) bool {
 
 // encryption returns what the window may do about encryption in a chat whose talk.Chat.Dir is dir.
 func (s *settings) encryption(cmd *cobra.Command, dir string) Encryption {
-	e := Encryption{store: s.passphrases(cmd)}
+	e := Encryption{store: s.passphrases(cmd), cluster: cmd.Flag("cluster").Value.String()}
 	if s.usesSaved(cmd) {
 		e.current, _ = e.store.current() // applySaved has reported the error
 	}

@@ -224,6 +224,7 @@ func TestTheChatContinuesIfItCannotSwitch(t *testing.T) {
 	d := newDesk(t)
 	ann := d.start("--open")
 	other := d.start("--open", "--cluster=a")
+	check.Eventually(t, "both chats have saved their state", func() bool { return len(talk.MeshDirs(string(d.store))) == 2 })
 	d.wantRefusal("createPassphrase", "another chat running")
 	other.Interrupt()
 	blockWrites(t, d.store.path())

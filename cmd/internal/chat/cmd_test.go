@@ -2,7 +2,9 @@ package chat
 
 import (
 	"errors"
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -19,6 +21,20 @@ func script(t *testing.T, port, lines string, args ...string) string {
 		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 	return stdout
+}
+
+func TestSearchWithoutWordsShowsOlderMatches(t *testing.T) {
+	var notes string
+	for i := range 2*maxFound + 1 {
+		notes += fmt.Sprintf("/note tea %d.\n", i)
+	}
+	port, state := clitest.Port(t), t.TempDir()
+	script(t, port, notes, "--state", state)
+	out := script(t, port, "/nick marker\n/search tea\n/search\n/search\n/search\n", "--state", state)
+	pages := regexp.MustCompile(`(?s)marker.*tea 51\..*tea 100\..*latest 50 .*tea 1\..*tea 50\..*latest 100 .*tea 0\..*Found 101 .*for what`)
+	if !pages.MatchString(out) {
+		t.Errorf("the output is %q", out)
+	}
 }
 
 func TestOnlyAScriptWithStateGetsHistory(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 // chatHelp is the output of /help. It fits beside the side column of an 80×24 window.
@@ -125,19 +126,35 @@ func cutSlash(s string) (rest string, ok bool) {
 	return rest, ok
 }
 
-// maxFound limits the results of /search.
+// maxFound is how many results /search shows at a time.
 const maxFound = 50
 
+// A search is a /search that has further results.
+type search struct {
+	words  string
+	oldest talk.Message // the last result that was shown
+	count  int          // the results that were shown
+}
+
+// search shows the latest messages with some words. Without words, it continues the previous search.
 func (c *Session) search(words string) {
-	if words == "" {
+	s := c.openSearch
+	if words != "" {
+		s = search{words: words}
+	}
+	if s.words == "" {
 		c.note("Search for what? /search WORDS")
 		return
 	}
-	found := c.style.Reader.Search(words, maxFound+1)
-	c.display.Found(found[max(0, len(found)-maxFound):])
-	if len(found) > maxFound {
-		c.note("These are the latest %d messages with “%s”. Add more words to find older ones.", maxFound, console.Escape(words))
+	found, hasOlder := c.style.Reader.Search(s.words, s.oldest, maxFound)
+	c.display.Found(found)
+	s.count += len(found)
+	if !hasOlder {
+		c.openSearch = search{}
+		c.note("Found %s with “%s”.", console.Count(s.count, "message"), console.Escape(s.words))
 		return
 	}
-	c.note("Found %s with “%s”.", console.Count(len(found), "message"), console.Escape(words))
+	s.oldest = talk.Message{Time: found[0].Time, Order: found[0].Order, ID: found[0].ID}
+	c.openSearch = s
+	c.note("These are the latest %d messages with “%s”. Enter /search without words to see older ones.", s.count, console.Escape(s.words))
 }

@@ -108,7 +108,8 @@ func (c *Session) deleteFrom(ctx context.Context, arguments string) {
 	if !strings.HasPrefix(words, "#") { // a reference is not part of the text
 		query += " " + words
 	}
-	for _, m := range c.seat.Search(query, talk.PerPerson) {
+	matches, _ := c.seat.Search(query, talk.Message{}, talk.PerPerson)
+	for _, m := range matches {
 		if m.From.Node == c.node.ID() && !m.Own && strings.EqualFold(m.From.Name, names[0]) {
 			latest = m
 		}

@@ -4,13 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
+	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 // Encryption describes the passphrase of a session, for its window.
 type Encryption struct {
 	store   passphraseStore
+	cluster string
 	current string // the saved passphrase, if it is the only security of the chat
 	lock    string // why the window cannot change the passphrase, or ""
 }
@@ -35,6 +38,11 @@ func (w *controls) Passphrases() (current string, earlier []string, err error) {
 	return e.current, slices.DeleteFunc(earlier, func(other string) bool { return other == e.current }), nil
 }
 
+func (w *controls) LastUse(passphrase string) time.Time {
+	e := w.session.opt.Encryption
+	return talk.LastUse(string(e.store), e.cluster, passphrase)
+}
+
 // SetPassphrase saves the passphrase first, so that a failure leaves the chat running as it is.
 func (w *controls) SetPassphrase(passphrase string) error {
 	c := w.session
@@ -50,8 +58,9 @@ func (w *controls) SetPassphrase(passphrase string) error {
 		if err := c.opt.Autostart.item().addPassphrase(store.path()); err != nil {
 			c.restart.notices = []string{"Turn on starting at login again in Settings, because it could not be updated: " + err.Error() + "."}
 		}
+		_ = c.talk.EndLinks() // in case the next session never starts; that one reports a failure
 		port, _ := c.window.GuestPort()
-		c.window.SetGuestPort(port, false) // a return to this mesh must not let its guests and devices in again
+		c.window.SetGuestPort(port, false)
 		if c.server != nil {
 			c.server.AnnounceSwitch()
 		}

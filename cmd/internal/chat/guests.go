@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -29,6 +30,21 @@ func (c *Session) servePage(ctx context.Context, address string) (err error) {
 		c.controls.page.Store(c.server)
 	}
 	return err
+}
+
+// closePage stops the page for guests, which later runs then do not resume.
+func (c *Session) closePage(ctx context.Context) error {
+	page := c.server
+	c.server = nil
+	if c.window != nil {
+		c.controls.page.Store(nil)
+		port, _ := c.window.GuestPort()
+		c.window.SetGuestPort(port, false)
+		c.window.Refresh()
+	}
+	ctx, cancel := context.WithTimeout(ctx, lifecycle.CloseTimeout)
+	defer cancel()
+	return page.Close(ctx)
 }
 
 // showLink shows what guests need, and what their host should know.

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -24,7 +25,7 @@ func (w *linkWatch) isNew(link string) bool {
 	return isStable && link != w.shown
 }
 
-// watchLink shows the link whenever this host's address changes, until the session ends.
+// watchLink shows the link whenever this host's address changes, and stops the page when its link has ended.
 func (c *Session) watchLink() {
 	c.after(linkInterval, func() {
 		c.checkLink()
@@ -33,6 +34,12 @@ func (c *Session) watchLink() {
 }
 
 func (c *Session) checkLink() {
+	if c.server != nil && c.restart == nil && c.talk.HasEndedLinks() {
+		c.server.AnnounceSwitch()
+		c.notify("Another chat of yours has switched to a different passphrase, so the page for guests has stopped. " +
+			"Your guests and devices need a new link.")
+		_ = c.closePage(context.Background()) // it only waits for requests, whose connections are closed
+	}
 	if c.server == nil || !c.linkWatch.isNew(c.server.URLs()[0]) {
 		return
 	}

@@ -38,7 +38,7 @@ type Options struct {
 	Handover *web.Handover
 	// Notices are shown at the start, both in the terminal and in the window.
 	Notices []string
-	// OtherPassphrase warns that the chat has not been given the passphrase of the last one, unless it is empty.
+	// OtherPassphrase warns that the chat may have been given an outdated passphrase, unless it is empty.
 	OtherPassphrase string
 	// HasNoInput means that nobody can type, as after a start from a desktop menu. With Open, the session then
 	// prints no messages, because its output would end up in the system log.

@@ -53,6 +53,7 @@ type Session struct {
 	saved           map[string]bool // by message ID: /get has downloaded its file
 	undelivered     map[string]bool // by message ID: whispers of this run that are still waiting
 	named           namedPeople
+	openSearch      search
 	lastBell        time.Time
 	warnedAlone     bool // the user was told that the current room is empty
 	explainedMark   bool // the user was told what ui.PassedOnMark means

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -209,17 +208,8 @@ func (w *controls) startGuestPage() error {
 }
 
 func (w *controls) stopGuestPage() error {
-	c := w.session
-	page := c.server
-	c.server = nil
-	w.page.Store(nil)
-	port, _ := c.window.GuestPort()
-	c.window.SetGuestPort(port, false)
-	c.window.Refresh()
-	c.note("You stopped the page for guests in your window.")
-	ctx, cancel := context.WithTimeout(w.ctx, lifecycle.CloseTimeout)
-	defer cancel()
-	return page.Close(ctx)
+	w.session.note("You stopped the page for guests in your window.")
+	return w.session.closePage(w.ctx)
 }
 
 func (w *controls) Quit() { w.session.post(func() { w.session.stop() }) }

@@ -45,6 +45,9 @@ type record struct {
 	// These outlast Passed, which any run clears. See the methods of Dir with the same names.
 	WasLeft      bool `json:"was_left,omitempty"`
 	MustWithhold bool `json:"must_withhold,omitempty"`
+	// See switch.go.
+	Standing string `json:"standing,omitempty"`
+	Links    string `json:"links,omitempty"`
 }
 
 // Settings are the user's choices that follow a change of passphrase.
@@ -66,6 +69,8 @@ type Dir struct {
 	saved   time.Time
 	created time.Time
 	passed  Settings
+
+	hasEndedLinks bool
 
 	// Choose sets these.
 	mesh   *mesh
@@ -95,13 +100,18 @@ func read(path string) *Dir {
 	if info, err := os.Stat(filepath.Join(path, IdentityFile)); err == nil {
 		d.created = info.ModTime()
 	}
-	text, _ := disk.ReadFile(filepath.Join(path, recordFile))
-	if json.Unmarshal(text, &d.record) != nil || d.record.Version > recordVersion {
-		d.record = record{}
-	}
-	text, _ = disk.ReadFile(filepath.Join(path, ProfileFile))
+	d.record = readRecord(path)
+	text, _ := disk.ReadFile(filepath.Join(path, ProfileFile))
 	_ = json.Unmarshal(text, &d.profile)
 	return d
+}
+
+func readRecord(path string) (r record) {
+	text, _ := disk.ReadFile(filepath.Join(path, recordFile))
+	if json.Unmarshal(text, &r) != nil || r.Version > recordVersion {
+		return record{}
+	}
+	return r
 }
 
 func (d *Dir) isRecorded() bool { return d.record.Kind != "" }
@@ -157,6 +167,9 @@ func (d *Dir) Claim() error {
 	isReturn := d.isReturn()
 	r.WasLeft = d.record.WasLeft || isReturn
 	r.MustWithhold = d.record.MustWithhold || (isReturn && !d.IsPrivate())
+	r.Standing = d.record.Standing
+	r.Links = d.record.links(isReturn)
+	d.hasEndedLinks = r.Links == linksEnded
 	err := d.write(r)
 	if err != nil {
 		d.record = r // a full disk must not lift the marks
@@ -242,7 +255,12 @@ func (d *Dir) Join(next *Dir) error {
 
 // Leave records that a predecessor has passed everything on, and which settings the next directory then had.
 func (d *Dir) Leave(passed Settings) error {
-	r := d.record
-	r.Passed = &passed
-	return d.write(r)
+	err := d.update(func(r *record) {
+		r.Links = r.links(false) // only Remember ends them
+		r.Passed = &passed
+	})
+	if err == nil {
+		d.record.Passed = &passed
+	}
+	return err
 }

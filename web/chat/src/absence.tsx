@@ -12,7 +12,7 @@ export const withWholeFlags = (text: string) =>
   text.split(/(--[a-z-]{1,24}=?)/).map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>));
 
 /** obstaclesIn returns those that a conversation shows. */
-export function obstaclesIn({ people, owner }: Presence, conversation: string): Obstacle[] {
+function obstaclesIn({ people, owner }: Presence, conversation: string): Obstacle[] {
   const hasOtherChat = people.some((p) => p.here && !p.isGuest && p.rooms?.includes(conversation));
   return hasOtherChat || isWhisper(conversation) ? [] : (owner?.obstacles ?? []);
 }

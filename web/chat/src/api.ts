@@ -41,6 +41,9 @@ export const isParty = (conversation: string) => conversation.startsWith("&");
 /** A History is what the host could read before a change of passphrase. */
 export type History = { id: string; count: number; first: number; last: number; keep: string; lasts: boolean };
 
+/** A Passphrase is one that the host has used before. */
+export type Passphrase = { text: string; lastUse?: number };
+
 /** A Level selects the messages of a room that notify the user. */
 export type Level = "all" | "mentions" | "nothing";
 
@@ -133,7 +136,8 @@ export type Place = { order: number; message?: string };
 
 export type Request =
   | { do: "say"; conversation: string; key: string; text: string }
-  | { do: "rename" | "search"; text: string }
+  | { do: "rename"; text: string }
+  | ({ do: "search"; text: string; time?: number } & Partial<Place>)
   | ({ do: "read"; conversation: string; before: number; after: number; fold: boolean } & Place)
   | { do: "seen"; conversation: string; order: number }
   | { do: "deviceLink" | "revoke" | "otherRooms" | "join" | "leave" | "dismissNotice" | "quit"; text?: string }
@@ -176,7 +180,7 @@ export type Frame = {
   party?: Party;
   warning?: string;
   passphrase?: string;
-  earlier?: string[];
+  earlier?: Passphrase[];
 };
 
 /** A Refusal is the server's answer. Any other error means that no answer has come. */

@@ -1,14 +1,17 @@
 // Encryption of the mesh: the warning that there is none, and the dialog in which the host sets a passphrase.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { obstaclesIn, withWholeFlags } from "./absence";
-import type { Frame, Presence } from "./api";
+import { withWholeFlags } from "./absence";
+import type { Frame, Passphrase, Presence } from "./api";
 import type { Chat } from "./chat";
 import { copyText } from "./clipboard";
 import { Dialog } from "./dialog";
 import { Icon, IconButton } from "./icon";
 import { Question, useRequests } from "./manage";
+import { clock } from "./time";
 
 type Props = { chat: Chat; presence: Presence };
+
+const dates = new Intl.DateTimeFormat("en", { dateStyle: "medium" });
 
 /** Unencrypted warns everybody. Only the host's own window has onEncrypt. */
 export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
@@ -24,12 +27,11 @@ export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
   );
 }
 
-/** MoveHint tells the host that colleagues may have a new passphrase, unless an empty room already does. */
+/** MoveHint tells the host that colleagues may have a new passphrase. */
 export function MoveHint({ chat, presence, onEncryption }: Props & { onEncryption(): void }) {
   const { ask } = useRequests(chat);
   const text = presence.owner?.moveHint;
-  const obstacles = obstaclesIn(presence, chat.timeline?.conversation ?? "");
-  if (!text || obstacles.some((obstacle) => obstacle.isAboutEncryption)) {
+  if (!text) {
     return null;
   }
   return (
@@ -41,7 +43,7 @@ export function MoveHint({ chat, presence, onEncryption }: Props & { onEncryptio
             I have it
           </button>
         </span>
-        <IconButton icon="close" label="Hide this hint" onClick={() => ask({ do: "dismissMove" })} />
+        <IconButton icon="close" label="Hide this hint for a week" onClick={() => ask({ do: "dismissMove" })} />
       </p>
     </div>
   );
@@ -146,11 +148,13 @@ function Secret({ text }: { text: string }) {
 }
 
 /** Ways offers to enter a passphrase, to create one, or to return to an earlier one. Each restarts the chat. */
-function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
+function Ways({ chat, presence, earlier }: Props & { earlier: Passphrase[] }) {
   const entering = useRequests(chat);
   const choosing = useRequests(chat);
   const [text, setText] = useState("");
   const [warning, setWarning] = useState<{ about: string; text?: string }>();
+  const [isAsking, setAsking] = useState(false);
+  const hasLinks = Boolean(presence.owner?.guestLink || presence.devices) || presence.people.some((p) => p.isGuest);
   const shownWarning = warning?.about === text ? warning.text : undefined;
   const enter = async (event: Event) => {
     event.preventDefault();
@@ -164,6 +168,11 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
   };
   return (
     <div class="ways">
+      <p class="hint">
+        Your settings and notes come along, and you can still read your earlier messages. Colleagues who are away will
+        not get the messages that they have missed, including waiting whispers.
+      </p>
+      {hasLinks && <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>}
       <form onSubmit={enter}>
         <label for="passphrase">Passphrase from a colleague</label>
         <div class="address">
@@ -198,43 +207,48 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
         )}
       </form>
       <h3>{presence.encrypted ? "Has it leaked? Everybody then needs the new one." : "Are you the first?"}</h3>
-      <button type="button" class="button" onClick={create}>
-        {presence.encrypted ? "Create a new passphrase" : "Create a passphrase"}
-      </button>
+      {isAsking ? (
+        <Question action="Create it" onConfirm={create} onCancel={() => setAsking(false)}>
+          You cannot chat with your colleagues until they enter the new passphrase.
+          {hasLinks && " Your link for guests and your linked devices stop working for good."}
+        </Question>
+      ) : (
+        <button type="button" class="button" onClick={presence.encrypted ? () => setAsking(true) : create}>
+          {presence.encrypted ? "Create a new passphrase" : "Create a passphrase"}
+        </button>
+      )}
+      {choosing.failure}
       {earlier.length > 0 && <h3>Earlier passphrases</h3>}
       {earlier.map((passphrase) => (
-        <Reuse key={passphrase} chat={chat} passphrase={passphrase} />
+        <Reuse key={passphrase.text} chat={chat} passphrase={passphrase} />
       ))}
-      {choosing.failure}
-      <p class="hint">
-        Your settings and notes come along, and you can still read your earlier messages. Colleagues who are away will
-        not get the messages that they have missed, including waiting whispers.
-      </p>
-      {presence.owner?.guestLink && (
-        <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>
-      )}
     </div>
   );
 }
 
 /** Reuse returns to an earlier passphrase, after the chat has warned who can then read along. */
-function Reuse({ chat, passphrase }: { chat: Chat; passphrase: string }) {
+function Reuse({ chat, passphrase: { text, lastUse } }: { chat: Chat; passphrase: Passphrase }) {
   const { ask, failure } = useRequests(chat);
   const [warning, setWarning] = useState<string>();
   const enter = async (confirmed: boolean) => {
     setSharing(false);
-    setWarning((await ask({ do: "enterPassphrase", text: passphrase, confirmed }))?.warning);
+    setWarning((await ask({ do: "enterPassphrase", text, confirmed }))?.warning);
   };
   return (
     <>
       <div class="address">
         <code class="passphrase" translate={false}>
-          {passphrase}
+          {text}
         </code>
         <button type="button" class="button" onClick={() => enter(false)}>
           Use again
         </button>
       </div>
+      {lastUse && (
+        <p class="hint last-use">
+          Last used on {dates.format(lastUse)} at {clock(lastUse)}
+        </p>
+      )}
       {warning && (
         <Question action="Go back to it" onConfirm={() => enter(true)} onCancel={() => setWarning(undefined)}>
           {warning}

@@ -254,7 +254,7 @@ func TestWindowRemovesADeletedSearchResult(t *testing.T) {
 	w := newTestWindow(t, 80, 10)
 	host := w.talk.Host()
 	check.NoError(t, host.Whisper(t.Context(), host.Self(), "milk"))
-	found := host.Search("milk", 1)
+	found, _ := host.Search("milk", talk.Message{}, 1)
 	w.feed.Found(found)
 	w.want("ann to self: milk", "found")
 	check.NoError(t, host.Delete(t.Context(), found[0].ID))

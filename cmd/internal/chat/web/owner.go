@@ -136,7 +136,7 @@ func (w *Window) view() *ownerView {
 	v.Obstacles = *w.obstacles.Load()
 	v.Histories = viewHistories(w.server.chat.Earlier())
 	v.HasNotesBehind = w.server.chat.HasNotesBehind()
-	if w.move.Load() != nil {
+	if w.showsHint.Load() {
 		v.MoveHint = MoveHint
 	}
 	for room, level := range w.controls.NotifyLevels() {

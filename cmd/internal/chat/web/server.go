@@ -61,6 +61,9 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := chat.RemoveEndedLinks(); err != nil {
+		return nil, err
+	}
 	listener, err := s.listen(ctx)
 	if err != nil {
 		return nil, err

@@ -39,6 +39,7 @@ type request struct {
 	Key          string                 `json:"key"`
 	Text         string                 `json:"text"`
 	Order        int64                  `json:"order"`
+	Time         int64                  `json:"time"` // with Order and Message: the last result of a search, in Unix milliseconds
 	Message      string                 `json:"message"`
 	Before       int                    `json:"before"`
 	After        int                    `json:"after"`
@@ -78,9 +79,9 @@ type frame struct {
 	// EarlierCount is like Count for the earlier histories. It is nil unless one has a longer retention.
 	EarlierCount *int `json:"earlierCount,omitempty"`
 
-	Warning    string   `json:"warning,omitempty"` // the request was not performed, and needs Confirmed
-	Passphrase string   `json:"passphrase,omitempty"`
-	Earlier    []string `json:"earlier,omitempty"` // passphrases, the latest first
+	Warning    string           `json:"warning,omitempty"` // the request was not performed, and needs Confirmed
+	Passphrase string           `json:"passphrase,omitempty"`
+	Earlier    []passphraseView `json:"earlier,omitempty"` // the latest first
 }
 
 // A socket connects one open page with the seat of its guest.
@@ -296,7 +297,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 			messages = append(messages, m)
 		}
 	case r.Do == "search":
-		messages = reader.Search(r.Text, maxFound)
+		messages, reply.HasOlder = reader.Search(r.Text, talk.Message{Time: time.UnixMilli(r.Time), Order: r.Order, ID: r.Message}, maxFound)
 	}
 	return c.writeWith(ctx, reply, messages)
 }

@@ -15,11 +15,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 const (
 	tokenParameter = "token"
-	tokenFile      = "web-token"
 	// cookieAge is how long a browser keeps its secret after it has last loaded the page, in seconds. A guest's
 	// notes depend on it, so it is the most that browsers allow.
 	cookieAge = 400 * 24 * 60 * 60
@@ -31,7 +31,7 @@ var randomText = regexp.MustCompile(`^[A-Z2-7]{26,64}$`)
 // loadToken loads the token of the last run, or creates one. A problem with its file only causes a notice.
 func (s *Server) loadToken() {
 	if dir := s.chat.Dir(); dir != "" {
-		path := filepath.Join(dir, tokenFile)
+		path := filepath.Join(dir, talk.LinkFile)
 		stored, err := disk.ReadFile(path)
 		s.token = strings.TrimSpace(string(stored))
 		switch {
@@ -60,7 +60,7 @@ func (s *Server) RenewLink() error {
 	if s.chat.Dir() == "" {
 		return nil
 	}
-	path := filepath.Join(s.chat.Dir(), tokenFile)
+	path := filepath.Join(s.chat.Dir(), talk.LinkFile)
 	if err := disk.SaveBytes(path, 0o600, []byte(s.token+"\n")); err != nil {
 		_ = os.Remove(path) // so that the old link stays invalid on a full disk
 		return fmt.Errorf("cannot save the link for guests, so it works only until this chat exits: %w", err)
@@ -134,10 +134,12 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request) bool {
 	case query.Has(deviceParameter):
 		return false
 	case isKnown:
-	case hmac.Equal([]byte(query.Get(tokenParameter)), []byte(token)):
-		p = stamped(rand.Text(), token)
-	default:
+	case !hmac.Equal([]byte(query.Get(tokenParameter)), []byte(token)):
 		return false
+	case s.chat.Readmit(p.deviceID()):
+		p.stamp = ""
+	default:
+		p = stamped(rand.Text(), token)
 	}
 	s.setPass(w, p)
 	return true

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -25,7 +26,7 @@ func TestLinkAndSeatSurviveARestart(t *testing.T) {
 	if pathOfLink(second) != pathOfLink(first) || b.open().self.Name != "Mia" {
 		t.Errorf("the link was %s and is %s", pathOfLink(first), pathOfLink(second))
 	}
-	mode := check.Must(os.Stat(filepath.Join(chat.Dir(), tokenFile))).Mode()
+	mode := check.Must(os.Stat(filepath.Join(chat.Dir(), talk.LinkFile))).Mode()
 	if runtime.GOOS != "windows" && mode.Perm() != 0o600 {
 		t.Errorf("the token has the mode %v", mode)
 	}
@@ -33,7 +34,7 @@ func TestLinkAndSeatSurviveARestart(t *testing.T) {
 
 func TestDamagedTokenIsReplaced(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
-	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), nil, 0o600)
+	os.WriteFile(filepath.Join(chat.Dir(), talk.LinkFile), nil, 0o600)
 	var notices string
 	s := serve(t, chat, Options{Notice: func(text string) { notices += text }})
 	if !randomText.MatchString(s.currentToken()) || !strings.Contains(notices, "a new one") {
@@ -83,7 +84,7 @@ func TestTwoChatsOnOneHostUseDifferentCookies(t *testing.T) {
 // "zyre chat --web" wrote the sample, whose token grants no access. Never rewrite it.
 func TestVersion1OfTheTokenOpens(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
-	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), check.Must(os.ReadFile("testdata/v1-web-token")), 0o600)
+	os.WriteFile(filepath.Join(chat.Dir(), talk.LinkFile), check.Must(os.ReadFile("testdata/v1-web-token")), 0o600)
 	check.Equal(t, "the token", serve(t, chat, Options{}).currentToken(), "QIBOJ4DD4MSU23YBLX6N57VEQC")
 }
 
@@ -111,7 +112,7 @@ func TestABrowserCannotChooseItsSecret(t *testing.T) {
 
 func TestUnreadableTokenIsLeftAlone(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
-	path := filepath.Join(chat.Dir(), tokenFile)
+	path := filepath.Join(chat.Dir(), talk.LinkFile)
 	if err := os.Symlink("unmounted", path); err != nil {
 		t.Skip(err)
 	}

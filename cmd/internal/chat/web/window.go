@@ -51,6 +51,8 @@ type Controls interface {
 	EncryptionLock() string
 	// Passphrases returns the passphrases that were set in the window. current is "" in an unencrypted chat.
 	Passphrases() (current string, earlier []string, err error)
+	// LastUse returns when the host last chatted with one of those, or the zero time. It takes about 50 ms.
+	LastUse(passphrase string) time.Time
 	// SetPassphrase saves a passphrase and makes the chat restart with it, without waiting for that.
 	SetPassphrase(passphrase string) error
 	// OnlyCopies returns the number of the host's files of this run that nobody else has.
@@ -85,7 +87,7 @@ type Window struct {
 	notices   noticeLog
 	obstacles atomic.Pointer[[]obstacleView] // replaced, never changed
 
-	move atomic.Pointer[move] // nil while MoveHint is not shown
+	showsHint atomic.Bool // a copy of stored.IsShown, which can be read during a save
 }
 
 // StartWindow serves the host's own window until Close is called. It prefers the port of the last run,

@@ -77,15 +77,6 @@ func TestTheTranscriptMarksWhatIsPrivateOrMissing(t *testing.T) {
 	check.Equal(t, "line", line, "private: bob] bob: <a.txt, not stored> (not delivered)\n")
 }
 
-func TestThoseWhoStayedBehindAreNotAMove(t *testing.T) {
-	chat, _ := startChat(t, "ann", t.TempDir())
-	w, _ := startWindow(t, serve(t, chat, Options{}))
-	w.dismissNeighbors([]zyre.Trouble{{Peer: zyre.ID{1}}})
-	check.Must(chat.Admit(strings.Repeat("a", 32), "Mia")) // who is offline
-	w.dismissNeighbors([]zyre.Trouble{{Peer: zyre.ID{2}}})
-	check.Equal(t, "dismissed", check.Must(readWindowState(chat.Dir())).Dismissed.Nodes[0], zyre.ID{1})
-}
-
 func TestABatchShowsTheFailureOfAnyFile(t *testing.T) {
 	batch := talk.Batch{ID: "a"}
 	folded := fold([]talk.Message{{State: talk.Failed}, {}, {Batch: batch, State: talk.Failed}, {Batch: batch}})

@@ -22,9 +22,26 @@ const (
 		"You do not need it to read your earlier history."
 )
 
+// maxDatedPassphrases limits the time that showPassphrases takes.
+const maxDatedPassphrases = 20
+
+// A passphraseView is an earlier passphrase.
+type passphraseView struct {
+	Text    string `json:"text"`
+	LastUse int64  `json:"lastUse,omitempty"` // Unix milliseconds
+}
+
 // showPassphrases returns the passphrases only on request, so that they are not part of every presence.
-func (w *Window) showPassphrases(_ request, reply *frame) (err error) {
-	reply.Passphrase, reply.Earlier, err = w.controls.Passphrases()
+func (w *Window) showPassphrases(_ request, reply *frame) error {
+	current, earlier, err := w.controls.Passphrases()
+	reply.Passphrase = current
+	for i, text := range earlier {
+		v := passphraseView{Text: text}
+		if i < maxDatedPassphrases {
+			v.LastUse = max(0, w.controls.LastUse(text).UnixMilli())
+		}
+		reply.Earlier = append(reply.Earlier, v)
+	}
 	return forHost(err)
 }
 

@@ -49,6 +49,11 @@ func (c *colleague) run(ctx context.Context, dir string) error {
 	opt := c.opt
 	opt.Dir = dir
 	chat := check.Must(talk.Start(ctx, cfg, opt))
+	if opt.IsChosen {
+		if err := chat.RememberPassphrase(); err != nil {
+			return err
+		}
+	}
 	for _, ev := range chat.Events().Take() {
 		if strings.Contains(ev.Text, "back on a passphrase") {
 			c.tell("notice")
@@ -74,7 +79,7 @@ func (c *colleague) tell(where string) {
 
 // report lists the notices and announcements since its last call, and "window" if that shows the hint now.
 func (c *colleague) report() string {
-	if c.window.Load().move.Load() != nil {
+	if c.window.Load().showsHint.Load() {
 		c.tell("window")
 	}
 	c.mu.Lock()
@@ -107,16 +112,14 @@ func (c *colleague) dropRanks(t *testing.T) {
 }
 
 func TestWhoIsToldOfAChangeOfPassphrase(t *testing.T) {
-	// What each person gets after the change, and after each of two restarts. Those who stay are told again when the next
-	// colleague follows, which the hourly limit delays until their restart.
+	// What each person gets after the change, and after each of two restarts.
 	want := map[string][3]string{
 		"maker":             {"", "", ""},
 		"follows":           {"desktop", "", ""},
-		"left behind":       {"desktop window", "desktop window", "window"},
+		"left behind":       {"desktop window", "window", "window"},
 		"has a script":      {"stderr window", "desktop window", "window"},
-		"has only a script": {"stderr window", "stderr window", "window"},
+		"has only a script": {"stderr window", "window", "window"},
 		"falls back":        {"notice desktop window", "window", "window"},
-		"another team":      {"", "", ""},
 	}
 	roles := slices.Sorted(maps.Keys(want))
 	for way, tt := range map[string]struct {
@@ -133,7 +136,7 @@ func TestWhoIsToldOfAChangeOfPassphrase(t *testing.T) {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-				people := map[string]*colleague{"another team": addColleague(lan, "payroll", "theirs")}
+				people := map[string]*colleague{}
 				var office []*colleague
 				passphrase := tt.first
 				for _, role := range []string{"maker", "falls back", "follows", "left behind", "has a script", "has only a script"} {
@@ -171,50 +174,65 @@ func TestWhoIsToldOfAChangeOfPassphrase(t *testing.T) {
 	}
 }
 
-func TestAFalseHintAppearsOnceAndDoesNotUseUpTheNext(t *testing.T) {
+func TestColleaguesWhoSwitchInTurnCauseOneHint(t *testing.T) {
 	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		addColleague(lan, "payroll", "theirs")
 		ann := addColleague(lan, "ann", "old")
 		bob := addColleague(lan, "bob", "old")
 		cat := addColleague(lan, "cat", "old")
 		dan := addColleague(lan, "dan", "old")
-		time.Sleep(time.Minute)
-		login := func() string {
+		restart("old", talk.Options{IsChosen: true}, bob)
+		login := func(daysLater time.Duration) string {
+			for _, c := range []*colleague{ann, bob, cat, dan} {
+				c.Stop()
+			}
+			time.Sleep(daysLater * 24 * time.Hour)
+			restart("new", talk.Options{}, ann)
 			restart("old", talk.Options{}, bob)
 			return bob.report()
 		}
-		cat.Stop()
-		check.Equal(t, "the first login", login(), "desktop window")
-		check.Equal(t, "the second login", login(), "window")
-		dan.Stop()
-		check.Equal(t, "only the absence is new", login(), "window")
-		restart("new", talk.Options{}, dan)
-		check.Equal(t, "both are new", bob.report(), "desktop window")
-		addColleague(lan, "support", "a fourth")
-		check.Equal(t, "only the node is new", login(), "window")
-
 		restart("new", talk.Options{}, ann)
-		check.Equal(t, "a further change", bob.report(), "desktop window")
+		check.Equal(t, "the first colleague", bob.report(), "desktop window")
+		restart("new", talk.Options{}, cat)
+		check.Equal(t, "the second colleague", bob.report(), "window")
+		ann.Stop()
+		cat.Stop()
+		restart("old", talk.Options{}, bob)
+		check.Equal(t, "after both have gone home", bob.report(), "window")
 		check.NoError(t, bob.window.Load().dismissMove(request{}, nil))
-		check.Equal(t, "after a dismissal", login(), "")
+		restart("new", talk.Options{}, dan)
+		check.Equal(t, "the third colleague, after a dismissal", bob.report(), "")
+		check.Equal(t, "after six days", login(6), "")
+		check.Equal(t, "after a week", login(1), "desktop window")
+		check.Equal(t, "six days after that", login(6), "window")
+		check.Equal(t, "after another week", login(1), "desktop window")
+
+		check.NoError(t, bob.window.Load().dismissMove(request{}, nil))
+		restart("typo", talk.Options{IsScript: true}, bob)
+		check.Equal(t, "after a start with a typo", login(0), "")
+		restart("newer", talk.Options{IsChosen: true}, bob)
+		restart("old", talk.Options{IsChosen: true}, bob)
+		check.Equal(t, "after a change of his own passphrase", bob.report(), "desktop window")
+		restart("old", talk.Options{}, ann, cat, dan)
+		check.Equal(t, "when everybody is back", bob.report(), "")
 	})
 }
 
-func TestARunningChatAnnouncesAtMostHourly(t *testing.T) {
+func TestAnotherTeamCausesAHintOnlyIfItIsNewToTheChat(t *testing.T) {
 	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addColleague(lan, "ann", "old")
-		bob := addColleague(lan, "bob", "old")
-		cat := addColleague(lan, "cat", "old")
-		restart("new", talk.Options{}, ann)
-		check.Equal(t, "the first change", bob.report(), "desktop window")
-		restart("new", talk.Options{}, cat)
+		payroll := addColleague(lan, "payroll", "theirs")
+		ann := addColleague(lan, "ann", "ours")
+		bob := addColleague(lan, "bob", "ours")
+		time.Sleep(2 * maxExitDelay)
 		ann.Stop()
-		time.Sleep(58 * time.Minute)
-		check.Equal(t, "within the hour", bob.report(), "window")
-		time.Sleep(2 * time.Minute)
-		check.Equal(t, "after the hour", bob.report(), "desktop window")
+		time.Sleep(maxExitDelay)
+		check.Equal(t, "when a colleague goes home", bob.report(), "")
+		for _, want := range []string{"desktop window", "window"} {
+			restart("ours", talk.Options{}, bob)
+			check.Equal(t, "at a login", bob.report(), want)
+		}
+		check.Equal(t, "the other team", payroll.report(), "")
 	})
 }
 

@@ -1,6 +1,8 @@
 package web
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -12,9 +14,8 @@ import (
 
 func TestWhenAMoveIsSuspected(t *testing.T) {
 	type scene struct {
-		contact   talk.Person
-		stranger  zyre.Trouble
-		dismissed move
+		contact  talk.Person
+		stranger zyre.Trouble
 	}
 	now := time.Now()
 	left := now.Add(-time.Minute)
@@ -23,38 +24,31 @@ func TestWhenAMoveIsSuspected(t *testing.T) {
 		change func(*scene)
 		want   bool
 	}{
-		"encrypted":         {func(*scene) {}, true},
-		"new passphrase":    {func(s *scene) { s.stranger.Text = string(diagnosis.OtherPassphrase) }, true},
-		"a script":          {func(s *scene) { s.stranger = script }, false},
-		"unencrypted":       {func(s *scene) { s.stranger.Text = string(diagnosis.OnlyPeerPlain) }, false},
-		"other trouble":     {func(s *scene) { s.stranger.Text = "slow" }, false},
-		"nobody is away":    {func(s *scene) { s.contact.Here = true }, false},
-		"a guest is away":   {func(s *scene) { s.contact.Guest = "a" }, false},
-		"an old neighbor":   {func(s *scene) { s.stranger.First = left.Add(-time.Hour) }, false},
-		"gone again":        {func(s *scene) { s.stranger.Last = left }, false},
-		"dismissed node":    {func(s *scene) { s.dismissed.Nodes = []zyre.ID{{1}} }, false},
-		"dismissed absence": {func(s *scene) { s.dismissed.Left = left }, false},
-		"a further move":    {func(s *scene) { s.dismissed = move{[]zyre.ID{{2}}, left.Add(-time.Hour)} }, true},
+		"encrypted":       {func(*scene) {}, true},
+		"new passphrase":  {func(s *scene) { s.stranger.Text = string(diagnosis.OtherPassphrase) }, true},
+		"a script":        {func(s *scene) { s.stranger = script }, false},
+		"unencrypted":     {func(s *scene) { s.stranger.Text = string(diagnosis.OnlyPeerPlain) }, false},
+		"other trouble":   {func(s *scene) { s.stranger.Text = "slow" }, false},
+		"nobody is away":  {func(s *scene) { s.contact.Here = true }, false},
+		"a guest is away": {func(s *scene) { s.contact.Guest = "a" }, false},
+		"an old neighbor": {func(s *scene) { s.stranger.First = left.Add(-time.Hour) }, false},
+		"gone again":      {func(s *scene) { s.stranger.Last = left }, false},
 	} {
 		s := scene{contact: talk.Person{Seen: left}}
 		s.stranger = zyre.Trouble{Peer: zyre.ID{1}, Text: string(diagnosis.OnlyPeerSecure), First: left, Last: now}
 		tt.change(&s)
-		diagnose := func() zyre.Report { return zyre.Report{Time: now, Troubles: []zyre.Trouble{s.stranger, s.stranger}} }
-		found := findMove([]talk.Person{s.contact}, diagnose, s.dismissed).Nodes
-		check.Equal(t, name, len(found) > 0, tt.want)
-		check.Equal(t, "a node with two troubles is repeated", len(found) > 1, false)
+		exit, isAnyoneAway := firstExit([]talk.Person{s.contact, {Here: true}})
+		check.Equal(t, name, isAnyoneAway && hasNewNeighbor(zyre.Report{Time: now, Troubles: []zyre.Trouble{s.stranger}}, exit), tt.want)
 	}
 }
 
-func TestAStoredMoveKeepsItsLatestNodesOnce(t *testing.T) {
-	var earlier move
-	for i := range maxMoveNodes {
-		earlier.Nodes = append(earlier.Nodes, zyre.ID{byte(i)})
-	}
-	later := move{Nodes: []zyre.ID{{5}, {0, 1}}, Left: time.Unix(7, 0)}
-	both := earlier.with(later)
-	check.Equal(t, "nodes", len(both.Nodes), maxMoveNodes)
-	check.Equal(t, "the oldest node", both.Nodes[0], zyre.ID{1})
-	check.Equal(t, "the latest node", both.Nodes[maxMoveNodes-1], zyre.ID{0, 1})
-	check.Equal(t, "the absence", both.Left, later.Left)
+func TestTheHintStateOfRelease090Opens(t *testing.T) {
+	dir := t.TempDir()
+	left := `"left":"` + time.Now().Add(-time.Hour).Format(time.RFC3339Nano) + `"}`
+	text := `{"version":1,"port":7,"dismissed":{"nodes":["0102030405060708090A0B0C0D0E0F10"],` + left + `,"announced":{` + left + `}`
+	check.NoError(t, os.WriteFile(filepath.Join(dir, windowFile), []byte(text), 0o600))
+	st := check.Must(readWindowState(dir))
+	check.Equal(t, "port", st.Port, 7)
+	check.Equal(t, "pauses that are over", []bool{st.Dismissed.isOver(), st.Announced.isOver(), st.Printed.isOver()}, []bool{false, false, true})
+	check.Equal(t, "a pause that began in the far future is over", pause{time.Now().AddDate(1, 0, 0)}.isOver(), true)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -166,7 +167,7 @@ func (w *Window) watchObstacles(ctx context.Context) {
 	for clock.Sleep(ctx, diagnoseInterval) == nil {
 		var found []obstacleView
 		if len(w.owner.pages) > 0 && w.hasEmptyRoom() {
-			found = viewObstacles(new(w.server.chat.Diagnose()))
+			found = w.withoutMoves(viewObstacles(new(w.server.chat.Diagnose())))
 		}
 		stable := slices.DeleteFunc(slices.Clone(found), func(o obstacleView) bool { return indexOfObstacle(previous, o.explanation) < 0 })
 		w.obstacles.Store(&stable)
@@ -180,6 +181,15 @@ func (w *Window) watchObstacles(ctx context.Context) {
 		previous = found
 		shown = stable
 	}
+}
+
+// withoutMoves removes the obstacles for which the window has MoveHint. Somebody who knows other people in this mesh
+// has made no typo.
+func (w *Window) withoutMoves(all []obstacleView) []obstacleView {
+	if !slices.ContainsFunc(w.owner.seat.People(), func(p talk.Person) bool { return p.Guest == "" && !p.Plain }) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(o obstacleView) bool { return o.IsAboutEncryption && o.explanation != plainNearby })
 }
 
 // hasEmptyRoom reports whether the chat is the only node in one of its rooms.

@@ -31,18 +31,7 @@ type windowState struct {
 	Seat       string `json:"seat,omitempty"`       // the host's talk.Seat.StorageID
 	DraftsFrom string `json:"draftsFrom,omitempty"` // the Seat whose drafts for rooms each browser moves here once
 
-	// The evidence for MoveHint that has been used.
-	Dismissed move `json:"dismissed,omitzero"`
-	Announced move `json:"announced,omitzero"` // in the terminal or on the desktop
-	Printed   move `json:"printed,omitzero"`   // by a script, whose output may never be read
-}
-
-// told returns the evidence of the hints that a script or else a person has been given.
-func (st *windowState) told(isScript bool) *move {
-	if isScript {
-		return &st.Printed
-	}
-	return &st.Announced
+	hintState
 }
 
 // following returns the state with what a change of passphrase passes on. Browsers store the permission for
@@ -54,6 +43,9 @@ func (st windowState) following(chat *talk.Chat) windowState {
 	if withDrafts {
 		st.DraftsFrom = origin.Seat
 	}
+	if chat.HasSwitched() {
+		st.hintState = hintState{}
+	}
 	return st
 }
 
@@ -61,11 +53,15 @@ func readWindowState(dir string) (windowState, error) {
 	return jsonfile.Read[windowState](dir, windowFile, windowVersion, nil)
 }
 
-// store changes the state and saves it. A failure only causes a notice.
+// store changes the state, and saves it if it differs. A failure only causes a notice.
 func (w *Window) store(change func(*windowState)) {
 	w.saving.Lock()
 	defer w.saving.Unlock()
+	before := w.stored
 	change(&w.stored)
+	if w.stored == before {
+		return
+	}
 	w.stored.Version = windowVersion
 	if err := jsonfile.Write(w.server.chat.Dir(), windowFile, windowVersion, w.stored); err != nil {
 		w.server.notice("Cannot save the window's settings, so zyre chat --open might not find this chat: %v.", err)

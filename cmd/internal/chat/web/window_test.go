@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/coder/websocket"
 
@@ -44,6 +45,8 @@ func (c *fakeControls) Passphrases() (current string, earlier []string, err erro
 	current, _ = c.passphrase.Load().(string)
 	return current, nil, nil
 }
+
+func (c *fakeControls) LastUse(string) time.Time { return time.Time{} }
 
 func (c *fakeControls) SetPassphrase(passphrase string) error {
 	c.passphrase.Store(passphrase)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -41,9 +42,10 @@ func TestStoredWindowPassphrasesApply(t *testing.T) {
 		for !strings.Contains(reply, `"reply":`) {
 			reply = s.nextFrame(socket)
 		}
+		reply = regexp.MustCompile(`"lastUse":\d+`).ReplaceAllString(reply, `"lastUse":"known"`) // it is the time of unpacking
 		s.wantSame(s.objects(reply, ""), []object{{
 			"passphrase": "the second passphrase of this sample",
-			"earlier":    []any{"the first passphrase of this sample"},
+			"earlier":    []any{map[string]any{"text": "the first passphrase of this sample", "lastUse": "known"}},
 		}})
 	})
 }

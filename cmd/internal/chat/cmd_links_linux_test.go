@@ -5,12 +5,14 @@ package chat
 import (
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -77,6 +79,22 @@ func TestOnlyAPassphraseThatIsRememberedEndsTheLink(t *testing.T) {
 			check.Equal(t, "a warning in its results", strings.Contains(stdout, replacedWarning), false)
 		})
 	}
+}
+
+func TestTheWindowEndsTheLinkEvenIfTheNextChatStoresNothing(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	elsewhere := t.TempDir()
+	d.key("--state", elsewhere, "--secret-file", clitest.WriteFile(t, "new.secret", newPassphrase))
+	nextDir := filepath.Join(string(d.store), filepath.Base(talk.MeshDirs(elsewhere)[0]))
+	check.NoError(t, os.WriteFile(nextDir, nil, 0o600))
+	ann, _, token := d.serve("--open")
+	check.Equal(t, "switch", d.ask("enterPassphrase", newPassphrase), "")
+	ann.Want(`"key"`)
+	ann.Interrupt()
+	check.Equal(t, "the link has ended", d.token("--open", "--secret-file=") != token, true)
 }
 
 func TestASwitchStopsThePageOfARunningChat(t *testing.T) {

@@ -33,14 +33,15 @@ var errReaders = errors.New("another program is in a long transaction")
 
 func (f *File) shrink(ctx context.Context) error {
 	var pages, free int64
-	if err := f.read.QueryRow(selectPages).Scan(&pages, &free); err != nil {
+	var hasAutoVacuum bool // If a user has enabled it, the file has pages that a pageMap does not know.
+	err := f.read.QueryRow("SELECT * FROM ("+selectPages+"), (SELECT auto_vacuum > 0 FROM pragma_auto_vacuum)").Scan(&pages, &free, &hasAutoVacuum)
+	if err != nil || hasAutoVacuum {
 		return err
 	}
 	used := (pages - free) * f.pageBytes
 	isWorthIt := f.measure().file-used >= max(minUnused, used/4)
 	more := isWorthIt && pages-free <= maxUsedPages && time.Since(f.shrinkFailed) >= shrinkPause
 	for more {
-		var err error
 		if more, err = f.shrinkStep(ctx); err != nil {
 			f.shrinkFailed = time.Now()
 			return err
@@ -177,6 +178,10 @@ func (c *cut) apply(tx *sql.Tx) error {
 	}
 	binary.BigEndian.PutUint32(header[pageCountAt:], c.last)
 	written := c.rewriteFreeList(header)
+	if c.root != 0 && written[c.root] == nil {
+		// This puts the page in the rollback journal. SQLite would not, if it reused the page for the schema.
+		written[c.root] = edited[c.root]
+	}
 	for page, data := range edited {
 		written[c.placeOf(page)] = data
 	}

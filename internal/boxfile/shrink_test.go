@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -104,6 +105,13 @@ func TestShrinkingLeavesADamagedBoxAlone(t *testing.T) {
 	}
 }
 
+func TestABoxWithAutoVacuumIsNotTakenForDamaged(t *testing.T) {
+	t.Parallel()
+	b := sparseBox(t, "PRAGMA auto_vacuum = INCREMENTAL; VACUUM; "+withLog)
+	b.compact()
+	b.checkIntegrity()
+}
+
 func TestShrinkingDoesNotDisturbAReader(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
@@ -136,4 +144,22 @@ func TestACutNeverEndsAtTheLockPage(t *testing.T) {
 	expect(t, []any{short.last, short.more, short.placeOf(23)}, []any{uint32(21), true, uint32(2)})
 	whole := m.planCut(1000)
 	expect(t, []any{whole.last, whole.more, len(whole.swaps)}, []any{uint32(3 + spare), false, 2})
+}
+
+// SQLite does not journal a free page that it reuses, and it reuses some to update a long entry of the schema.
+func TestTheMoveOfARootCanBeRolledBack(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "box.db")
+	db := check.Must(sql.Open("sqlite", path+"?_pragma=synchronous(OFF)"))
+	defer db.Close()
+	db.SetMaxOpenConns(1)
+	check.Must(db.Exec(smallPages + "; CREATE TABLE early(data); CREATE TABLE junk AS SELECT zeroblob(500000); CREATE TABLE late AS SELECT 'kept' AS a;" +
+		" DELETE FROM junk; ALTER TABLE late ADD COLUMN b DEFAULT '" + strings.Repeat("x", 70_000) + "'; DROP TABLE early"))
+	tx := check.Must(db.Begin())
+	c := check.Must(mapPages(t.Context(), tx)).planCut(0)
+	expect(t, c.root != 0, true)
+	check.NoError(t, errors.Join(c.apply(tx), tx.Rollback()))
+	var a string
+	check.NoError(t, db.QueryRow("SELECT a FROM late").Scan(&a))
+	expect(t, a, "kept")
 }

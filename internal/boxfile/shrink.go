@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
 // VACUUM needs room for two copies of the data, and can renumber the rows of a handler's tables. SQLite's
@@ -42,12 +44,23 @@ func (f *File) shrink(ctx context.Context) error {
 	isWorthIt := f.measure().file-used >= max(minUnused, used/4)
 	more := isWorthIt && pages-free <= maxUsedPages && time.Since(f.shrinkFailed) >= shrinkPause
 	for more {
-		if more, err = f.shrinkStep(ctx); err != nil {
-			f.shrinkFailed = time.Now()
-			return err
+		more, err = f.shrinkStep(ctx)
+		if err != nil {
+			return f.pauseShrinking(err)
 		}
+		f.shrinkFailed = time.Time{}
 	}
 	return nil
+}
+
+// pauseShrinking returns the error of a step, unless another program, such as a backup, is in its way for the first time.
+func (f *File) pauseShrinking(err error) error {
+	isFirst := f.shrinkFailed.IsZero()
+	f.shrinkFailed = time.Now()
+	if isFirst && (errors.Is(err, errReaders) || sqlitefile.Code(err) == sqlitefile.Busy) {
+		return nil
+	}
+	return err
 }
 
 // shrinkStep uses a connection of its own, because the one that edits pages does not notice what they mean.

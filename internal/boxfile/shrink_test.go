@@ -119,6 +119,8 @@ func TestShrinkingDoesNotDisturbAReader(t *testing.T) {
 	want := b.text(handlerData)
 	reader := check.Must(b.read.Begin())
 	check.NoError(t, reader.QueryRow("SELECT count(*) FROM letters").Scan(new(int)))
+	b.compact() // A backup is no reason for a warning, but a reader that stays is.
+	b.shrinkFailed = b.shrinkFailed.Add(-shrinkPause)
 	expect(t, b.Compact(t.Context()), errReaders)
 	var got string
 	check.NoError(t, errors.Join(reader.QueryRow(handlerData).Scan(&got), reader.Rollback()))
@@ -128,6 +130,20 @@ func TestShrinkingDoesNotDisturbAReader(t *testing.T) {
 	if info := check.Must(os.Stat(b.path)); info.Size() > minUnused {
 		t.Errorf("the file has %d bytes", info.Size())
 	}
+	b.checkIntegrity()
+}
+
+func TestShrinkingWaitsForABackupWithARollbackJournal(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	b := sparseBox(t, "PRAGMA journal_mode = DELETE")
+	backup := check.Must(b.read.Begin())
+	check.NoError(t, backup.QueryRow("SELECT count(*) FROM letters").Scan(new(int)))
+	b.compact()
+	check.NoError(t, backup.Rollback())
+	b.shrinkFailed = b.shrinkFailed.Add(-shrinkPause)
+	b.compact()
+	expect(t, []bool{b.measure().file < minUnused, b.shrinkFailed.IsZero()}, []bool{true, true})
 	b.checkIntegrity()
 }
 

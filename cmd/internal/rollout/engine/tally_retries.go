@@ -20,8 +20,7 @@ func (e *Tally) postponedTurn(now time.Time, r *receiver, old Turn) Turn {
 	r.retryDelay = retryBackoff.Next(r.retryDelay)
 	r.retryAt = now.Add(r.retryDelay)
 	turn := Turn{Obstacle: r.failure, Command: r.peer.Kind == Runs}
-	hasCounted := old.Obstacle != "" && old.Failure != ""
-	if hasCounted || !e.isBlameless(r) {
+	if old.Failure != "" || !e.isBlameless(r) { // Only a success ends a failure.
 		turn.Failure = r.failure
 	}
 	return turn

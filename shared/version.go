@@ -27,7 +27,7 @@ func (sm *Map) Version(key string) Version {
 // change as members appear. It is true if the replica has no value for the key, and one of these holds:
 //
 //   - The replica has a tombstone that is at least as new as v.
-//   - The value was bound.
+//   - The value was bound, and a keeper lacks the key or the map has been open for 30 s.
 //   - The map has been open for the value's TTL, or the TTL has ended and a keeper with a file lacks the key.
 //   - A keeper lacks the key, and so many keys have been deleted since v that its tombstone would have been evicted.
 //

@@ -33,6 +33,7 @@ func TestAnAbsentKeyIsNotRemoved(t *testing.T) {
 
 		m := s.open(s.host("mirror", time.Hour))
 		s.open(s.host("watcher", time.Hour))
+		time.Sleep(time.Second)
 		s.wantRemoved(m, "bound", bound, true)
 		s.wantRemoved(m, "minute", minute, false) // The clocks alone prove nothing.
 		time.Sleep(time.Minute)
@@ -45,6 +46,18 @@ func TestAnAbsentKeyIsNotRemoved(t *testing.T) {
 		s.wantRemoved(m, "lasting", Version{}, true)
 		s.wantRemoved(m, "lasting", Version{Stamp: lasting.Stamp, TTL: 30 * time.Minute}, true)
 		s.wantRemoved(m, "lasting", Version{Stamp: lasting.Stamp, TTL: 2 * time.Hour}, false)
+	})
+}
+
+func TestTheWriterOfABoundKeyGetsTimeToConnect(t *testing.T) {
+	simulate(t, func(s *scene) {
+		bound := Version{Stamp: 1, Bound: true}
+		m := s.open(s.host("mirror", 0))
+		time.Sleep(20 * time.Second)
+		s.wantRemoved(m, "k", bound, false)
+		time.Sleep(10 * time.Second)
+		s.wantRemoved(m, "k", bound, true)
+		s.wantRemoved(m, "k", Version{Stamp: 1}, false)
 	})
 }
 

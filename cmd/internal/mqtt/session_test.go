@@ -177,9 +177,11 @@ func TestTheVersionOfAKeyIsStoredAtTheBroker(t *testing.T) {
 		marks := []packets.User{{Key: "zyre-bridge", Value: "EARLIER"}, {Key: "zyre-state", Value: "zyre"}, {Key: "zyre-version", Value: version}}
 		c.send(&packets.Publish{Topic: topic, Payload: []byte("1"), Retain: true, Properties: &packets.Properties{User: marks}})
 	}
-	c.ack(online, "cfg/left ")
-	settings := openMap(t, m.start(zyre.Config{Name: "member"}), "cfg")
+	c.ack(online)
+	member := m.start(zyre.Config{Name: "member"})
 	c.ack("zyre/nodes/member online")
+	settings := openMap(t, member, "cfg")
+	c.ack("cfg/left ")
 	check.NoError(t, settings.Set(t.Context(), "k", []byte("1"), shared.TTL(time.Hour)))
 	version := fmt.Sprintf("stamp=%x ttl=3600000 bound=false", settings.Version("k").Stamp)
 	equal(t, c.answer("cfg/k 1", 0).Properties.User[2:], packets.User{Key: "zyre-version", Value: version})
@@ -195,14 +197,19 @@ func TestARefusedMarkerDoesNotStopImports(t *testing.T) {
 	equal(t, []uint16{*request.Properties.ReceiveMaximum}, 65535)
 	c.suback(0)
 	c.answer(online, packets.PubackNotAuthorized)
-	subscribe := expect[*packets.Subscribe](c)
-	equal(t, subscribe.Subscriptions, packets.SubOptions{Topic: "v/#", QoS: 1, NoLocal: true, RetainAsPublished: true},
-		packets.SubOptions{Topic: "zyre/bridges/gw"}, packets.SubOptions{Topic: "zyre/bridges/gw/#", QoS: 1})
 	const refused = packets.SubackNotauthorized
-	c.send(&packets.Suback{PacketID: subscribe.PacketID, Reasons: []byte{1, refused, refused}, Properties: &packets.Properties{}})
-	unsubscribe := expect[*packets.Unsubscribe](c)
-	equal(t, unsubscribe.Topics, "zyre/bridges/gw", "zyre/bridges/gw/#")
-	c.send(&packets.Unsuback{PacketID: unsubscribe.PacketID, Reasons: []byte{refused, refused}, Properties: &packets.Properties{}})
+	options := []packets.SubOptions{
+		{Topic: "v/#", QoS: 1, NoLocal: true, RetainAsPublished: true}, {Topic: "zyre/bridges/gw"}, {Topic: "zyre/bridges/gw/#", QoS: 1},
+	}
+	reasons := []byte{1, refused, refused}
+	for _, first := range []int{1, 0} { // The probe lacks the filter.
+		subscribe := expect[*packets.Subscribe](c)
+		equal(t, subscribe.Subscriptions, options[first:]...)
+		c.send(&packets.Suback{PacketID: subscribe.PacketID, Reasons: reasons[first:], Properties: &packets.Properties{}})
+		unsubscribe := expect[*packets.Unsubscribe](c)
+		equal(t, unsubscribe.Topics, "zyre/bridges/gw", "zyre/bridges/gw/#")
+		c.send(&packets.Unsuback{PacketID: unsubscribe.PacketID, Reasons: reasons[1:], Properties: &packets.Properties{}})
+	}
 	bridge.want("CONNECTED", "")
 	c.ack(online)
 }

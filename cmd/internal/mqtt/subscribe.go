@@ -41,11 +41,17 @@ func (s *session) subscribe(ctx context.Context) error {
 			return err
 		}
 	}
+	if len(s.cfg.ImportRetained) == 0 {
+		return nil
+	}
+	if err := s.probeMarkers(ctx); err != nil {
+		return err
+	}
 	for i, subscription := range imports {
 		if !subscription.WantsStored {
 			continue
 		}
-		if err := s.subscribeForValues(ctx, subscription.Filter, i+1); err != nil {
+		if err := s.listStored(ctx, i+1, importOptions(subscription.Filter)); err != nil {
 			return err
 		}
 	}
@@ -87,26 +93,33 @@ func (s *session) subscribeForState(ctx context.Context, filter string) error {
 	return s.awaitStored(ctx)
 }
 
-// subscribeForValues subscribes to a filter, and asks for its stored messages.
-//
-// MQTT does not tell a client whether it has received all of them, and a broker silently drops the rest once a queue
-// is full. The same request therefore asks for the bridge's own status, as a marker that is queued last. Mosquitto has
-// one queue for packets that the socket does not accept yet, and one for QoS 1 messages beyond the window, so there
-// is a marker for each. See engine.Engine.MarkerArrived.
-func (s *session) subscribeForValues(ctx context.Context, filter string, id int) error {
+// probeMarkers stores the marker, and requests an empty listing. No queue can overflow during that one, so it shows
+// whether markers work with this broker and this account.
+func (s *session) probeMarkers(ctx context.Context) error {
 	status := s.engine.Status()
 	marks := append(s.marks(status), packets.User{Key: markerProperty, Value: s.marker})
 	answer, err := s.client.Publish(ctx, &paho.Publish{
 		Topic: status.Topic, Payload: status.Payload, QoS: 1, Retain: true,
 		Properties: &paho.PublishProperties{User: paho.UserPropertiesFromPacketUser(marks)},
 	})
-	// If the broker refuses the marker, the engine reports that values may be missing.
-	if err != nil && answer == nil {
+	if err != nil && answer == nil { // After a refusal, no marker arrives.
 		return fmt.Errorf("cannot publish %s: %w", status.Topic, err)
 	}
+	return s.listStored(ctx, 0)
+}
+
+// listStored subscribes to at most one filter, and asks for its stored messages.
+//
+// MQTT does not tell a client whether it has received all of them, and a broker silently drops the rest once a queue
+// is full. The same request therefore asks for the bridge's own status, as a marker that is queued last. Mosquitto has
+// one queue for packets that the socket does not accept yet, and one for QoS 1 messages beyond the window, so there
+// is a marker for each. See engine.Engine.MarkerArrived.
+func (s *session) listStored(ctx context.Context, id int, filter ...paho.SubscribeOptions) error {
+	status := s.engine.Status()
 	direct := paho.SubscribeOptions{Topic: status.Topic}
 	queued := paho.SubscribeOptions{Topic: status.Topic + "/#", QoS: 1}
-	if err := s.subscribeTo(ctx, id, importOptions(filter), direct, queued); err != nil {
+	err := s.subscribeTo(ctx, id, append(filter, direct, queued)...)
+	if isProbeRefused := len(filter) == 0 && errors.As(err, new(refusal)); err != nil && !isProbeRefused {
 		return err
 	}
 	if err := s.awaitStored(ctx); err != nil {

@@ -13,6 +13,10 @@ import (
 // reconnect and restore theirs.
 const resyncTime = 8 * time.Second
 
+// shortListing is the number of stored values below which a listing without markers causes no warning. It is the
+// length of Mosquitto's default queue.
+const shortListing = 1000
+
 // resync compares the imported values with those that the broker sends after a reconnect.
 type resync struct {
 	isActive   bool
@@ -26,8 +30,8 @@ type resync struct {
 }
 
 // MarkerArrived records a marker, which the broker sends after the stored messages of a subscription unless it has
-// dropped some. Each subscription with WantsStored has a direct marker, and then a queued one. Before a direct
-// marker, a queued one is just a stored message that the filter matches.
+// dropped some. An empty listing comes first, and then one for each subscription with WantsStored. Each has a direct
+// marker, and then a queued one. Before a direct marker, a queued one is just a stored message that the filter matches.
 func (e *Engine) MarkerArrived(isQueued bool) {
 	r := &e.resync
 	if !isQueued {
@@ -143,13 +147,14 @@ func (e *Engine) finishResync(now mono.Time) {
 	}
 	r.isOver = true
 	r.isActive = false
-	isComplete := r.completeListings >= len(broadest(e.cfg.ImportRetained))
-	r.needsWarning = !isComplete
 	table := &e.imports.values
+	hasMarkers := r.completeListings > 0 // If even the empty listing lacks them, their absence proves nothing.
+	isTruncated := hasMarkers && r.completeListings <= len(broadest(e.cfg.ImportRetained))
+	r.needsWarning = isTruncated || (!hasMarkers && len(table.byTopic) >= shortListing)
 	for _, v := range e.imports.review() {
 		switch {
 		case !v.isUnconfirmed:
-		case !isComplete: // The broker may still have it.
+		case isTruncated: // The broker may still have it.
 			v.isUnconfirmed = false
 			e.needsReview = true
 		case v.stage == held:

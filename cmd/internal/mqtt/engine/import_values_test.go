@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"testing"
 	"time"
 )
@@ -56,10 +57,6 @@ func TestAReconnectImportsOnlyTheDifferences(t *testing.T) {
 	h.Disconnected()
 	h.pass(2 * resyncTime)
 	h.broker("!far/changed=2", "!far/same=1", "!far/changed=2")
-	for range valueProfile.ImportRetained {
-		h.MarkerArrived(false)
-		h.MarkerArrived(true)
-	}
 	h.settle()
 	h.pass(resyncTime - 1)
 	h.broker("!far/slow=1")
@@ -144,8 +141,12 @@ func TestAnExpiryDoesNotClearTheValueOfANode(t *testing.T) {
 }
 
 func TestValuesAreKeptUnlessEveryListingIsComplete(t *testing.T) {
-	// The profile has two listings. Each letter is a direct or a queued marker.
-	for markers, isComplete := range map[string]bool{"dqdq": true, "ddqq": true, "qdqqdq": true, "": false, "dq": false, "ddq": false, "qdq": false, "dqqd": false} {
+	// The profile has two listings, after the empty one. Each letter is a direct or a queued marker.
+	for markers, isComplete := range map[string]bool{
+		"dqdqdq": true, "dqddqq": true, "dqqdqqdq": true,
+		"dq": false, "dqdq": false, "dqddq": false, "dqqdq": false, "dqdqqd": false,
+		"": true, "qqqqqq": true, // Markers do not work with this broker.
+	} {
 		h := withValues(t).settle()
 		h.broker("!far/a=1")
 		h.wantImports("!far/a=1")
@@ -166,9 +167,13 @@ func TestValuesAreKeptUnlessEveryListingIsComplete(t *testing.T) {
 	}
 }
 
-func TestOnlyABridgeThatImportsValuesWarnsOfItsFirstListing(t *testing.T) {
-	for h, want := range map[*harness]bool{withValues(t): true, newHarness(t): false} {
-		h.settle().pass(resyncTime)
+func TestOnlyALongListingWithoutMarkersCausesAWarning(t *testing.T) {
+	for count, want := range map[int]bool{0: false, shortListing - 1: false, shortListing: true} {
+		h := withValues(t).settle()
+		for i := range count {
+			h.broker(fmt.Sprintf("!far/%d=1", i))
+		}
+		h.pass(resyncTime)
 		equal(t, []bool{h.TakeIncomplete()}, want)
 	}
 }
@@ -178,6 +183,8 @@ func TestATakeoverImportsTheValuesThatAnIncompleteListingOmits(t *testing.T) {
 	h.addSenior(valueProfile)
 	h.broker("!far/a=1")
 	h.Disconnected()
+	h.MarkerArrived(false)
+	h.MarkerArrived(true)
 	h.Exited("OLD", "old")
 	h.settle().wantImports()
 	h.pass(resyncTime)

@@ -92,7 +92,7 @@ func offerText(o *Offer) string {
 	case o.Gone > 0:
 		return text + " is gone: its files were removed, or no recorder reaches its zyre publish"
 	case o.Stopped:
-		return text + " has stopped after too many failures: replace the file, or publish with --stay --force"
+		return text + " has stopped after too many failures: replace the file, or repeat its command with --force"
 	case o.isOutdated:
 		return text + " is outdated: its host has forgotten publications, as after restoring a backup; " +
 			"replace the file while the offer runs, or if it is the right version, publish it once without --stay"

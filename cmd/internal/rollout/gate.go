@@ -52,6 +52,9 @@ func (r *Receiver) checkArrival(ctx context.Context, a *hooks.Arrival) error {
 			return err
 		}
 		r.apply(func() { err = r.engine.Admit(file, from, offer) })
+		if errors.Is(err, engine.ErrPending) {
+			return err // FILEMQ requests the file again
+		}
 		if err != nil {
 			return errtext.New(err.Error(), err, filemq.ErrDeclined)
 		}

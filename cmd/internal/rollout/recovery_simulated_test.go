@@ -142,6 +142,34 @@ func runRecovery(t *testing.T, lan *zyretest.LAN, seed uint64) {
 	}
 }
 
+func TestAFailedCanaryDoesNotKeepTheOfferOut(t *testing.T) {
+	for batch := range 2 {
+		t.Run(fmt.Sprint(batch), func(t *testing.T) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN) { runFailedCanary(t, lan, batch) })
+		})
+	}
+}
+
+func runFailedCanary(t *testing.T, lan *zyretest.LAN, batch int) {
+	d := newBrittleDevice("a")
+	d.isFull = true
+	d.start(lan)
+	gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a"}, Stay: true, Batch: batch, Wait: time.Minute})
+	gw.publish(t, "fw", "v1")
+	gw.run(20 * time.Second)
+	canary := startPublisher(lan, zyre.Config{Name: "laptop"}, Plan{Expect: []string{"a"}})
+	canary.publish(t, "fw", "v2")
+	for range 30 {
+		canary.run(time.Second)
+		gw.run(time.Second)
+	}
+	canary.Stop()
+	d.reboot(false)
+	gw.run(time.Minute)
+	d.expectRuns(t, "v1")
+	expectReports(t, gw.tracker.Verdicts(), "CONFIRMED a")
+}
+
 func TestOnlyAForcedOfferResumesOneThatHasStopped(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		(&device{cfg: zyre.Config{Name: "a"}, command: slowly(5*time.Second, errors.New("no"))}).start(lan)
@@ -164,7 +192,7 @@ func TestOnlyAForcedOfferResumesOneThatHasStopped(t *testing.T) {
 		first.run(time.Second)
 		check.Equal(t, "before the stop", ask(true, first.run), errRollingOut)
 		first.run(20 * time.Second)
-		check.Equal(t, "without --force", ask(false, first.run), errRollingOut)
+		check.Equal(t, "without --force", ask(false, first.run), errStopped)
 		check.Equal(t, "without an answer", ask(true, func(time.Duration) { time.Sleep(resumeTimeout + time.Second) }), errRollingOut)
 		first.run(time.Second)
 		check.NoError(t, first.tracker.Err())

@@ -27,7 +27,8 @@ var (
 	// ErrHandedOver means that a running offer has agreed to resume the roll-out, so that the caller has nothing to do.
 	ErrHandedOver = errors.New("the running offer resumes the roll-out")
 
-	errRollingOut = errors.New("another zyre publish is rolling out these files to these devices: stop it first")
+	errRollingOut = errors.New("another zyre publish is rolling out these files to these devices: let it finish, or stop it first")
+	errStopped    = errors.New("a running offer of these files to these devices has stopped after too many failures: to resume it, add --force")
 )
 
 // lockRollOut takes the lock at path, and returns an error if another process has it. The caller must hold t.storing.
@@ -40,8 +41,11 @@ func (t *Tracker) lockRollOut(path, progressPath string) (err error) {
 	}
 	progress, err := readProgress(progressPath)
 	isStopped := progress.Stopped || errors.Is(err, disk.ErrDamaged)
-	if !t.plan.Stay || !t.publisher.Force || !isStopped {
+	switch {
+	case !t.plan.Stay || !isStopped:
 		return errRollingOut
+	case !t.publisher.Force:
+		return errStopped
 	}
 	return t.askToResume(path + resumeSuffix)
 }

@@ -1,5 +1,7 @@
 package engine
 
+import "errors"
+
 // A Check asks the driver to look for a file on the disk. Hashing takes time, so other inputs may
 // arrive before the driver calls Checked.
 type Check struct {
@@ -79,6 +81,8 @@ func (e *Queue) Checked(c *Check, found Finding) {
 		e.answer(q, c.index, Result{State: OK})
 	case hasSucceeded && isUnmodified && !mustRerun:
 		e.answer(q, c.index, Result{State: OK, Earlier: true})
+	case errors.Is(q.conflicts[c.index], ErrPending):
+		e.refuseAsked(q, c.index, Result{State: Refused, Reason: ErrPending.Error()})
 	case q.conflicts[c.index] != nil:
 		e.refuseAsked(q, c.index, Result{State: Conflict, Reason: q.conflicts[c.index].Error()})
 	case e.isBlocked(c.File): // The disk shows only what the running command has done so far.

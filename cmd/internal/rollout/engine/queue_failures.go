@@ -23,6 +23,8 @@ type Refusal struct {
 	File
 	Reason string `json:"reason"`
 	Time   int64  `json:"time,omitempty"` // in Unix seconds; only for display
+	// Before is set if the version has not arrived, and is the record of the last one that has. It is never modified.
+	Before *Record `json:"before,omitempty"`
 }
 
 // rejections contains versions that were not accepted.
@@ -34,8 +36,10 @@ type rejections struct {
 // arrival is an accepted publication whose content has not been delivered or confirmed.
 type arrival struct {
 	file        File
-	sender      zre.ID // who made the last offer; zero after a restart
-	isAbandoned bool   // no publisher is waiting for it anymore
+	sender      zre.ID  // who made the last offer; zero after a restart
+	before      *Record // see lastArrived
+	isAbandoned bool    // no publisher is waiting for it anymore
+	isOrphan    bool    // its sender has left
 }
 
 // Refuse records a failure that a publisher is told about, and that no job describes. That of an accepted
@@ -48,6 +52,9 @@ func (e *Queue) Refuse(f File, reason string) {
 	}
 	old := r.Refusal
 	r.Refusal = e.newRefusal(f, reason)
+	if a := e.arrivals[r.Path]; a != nil {
+		r.Refusal.Before = a.before
+	}
 	switch {
 	case old.isRepeatedBy(r.Refusal):
 		return
@@ -131,7 +138,7 @@ func (e *Queue) expect(f File, from Sender, old Record, next *Record) {
 	a := e.arrivals[next.Path]
 	if a != nil || next.SHA256 != old.SHA256 {
 		e.effects.Listed = e.effects.Listed || a == nil || a.isAbandoned
-		e.arrivals[next.Path] = &arrival{file: f, sender: from.ID}
+		e.arrivals[next.Path] = &arrival{file: f, sender: from.ID, before: e.lastArrived(old)}
 	}
 }
 
@@ -161,7 +168,8 @@ func (e *Queue) refuseAsked(q *Query, i int, result Result) {
 	e.set(q, i, result)
 	f := q.asked[i].File
 	// A publisher whose file has changed may still ask about the earlier version, but ignores the answer.
-	isOutdated := result.State == Conflict && e.recordOf(f).Process == q.sender.source().Process
+	isRejected := result.State == Conflict || isIgnoredFor(result.Reason)
+	isOutdated := isRejected && e.recordOf(f).Process == q.sender.source().Process
 	if !isOutdated {
 		e.Refuse(f, result.Reason)
 	}

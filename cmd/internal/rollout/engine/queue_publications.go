@@ -20,14 +20,18 @@ func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
 	for _, r := range records {
 		e.records[r.Path] = r
 		e.absent[r.Path] = true
+		if r.Refusal.Before != nil {
+			e.arrivals[r.Path] = &arrival{file: r.Refusal.File, before: r.Refusal.Before}
+		}
 	}
 	for _, d := range inbox {
 		delete(e.absent, e.inbox.Path(d.File))
 		r := e.recordOf(d.File).Reconcile(d.File.SHA256, d.Sender.source())
 		if r.SHA256 == d.File.SHA256 {
 			r.Refusal = Refusal{} // the receiver may have stopped just after the delivery
+			delete(e.arrivals, r.Path)
 		} else if r.SHA256 != NoContent {
-			e.arrivals[r.Path] = &arrival{file: File{Group: d.File.Group, Name: d.File.Name, SHA256: r.SHA256}}
+			e.arrivals[r.Path] = &arrival{file: File{Group: d.File.Group, Name: d.File.Name, SHA256: r.SHA256}, before: r.Refusal.Before}
 		}
 		e.setRecord(r)
 	}
@@ -57,11 +61,11 @@ func (e *Queue) IsAdmitted(f File) bool { return e.recordOf(f).SHA256 == f.SHA25
 // replaces another version.
 func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 	old := e.recordOf(f)
-	next, err := old.Accept(f.SHA256, offer, from.source())
+	base, next, err := e.accept(f, from, offer)
 	if err != nil {
 		return err
 	}
-	if old.IsTombstone() {
+	if base.IsTombstone() {
 		e.markAbsent(next.Path)
 		// An adopted file has no record. Unless it counts as replaced, a restart takes it for a newer version.
 		if had := e.inbox.Present(f); had.File.SHA256 != "" && had.File.SHA256 != f.SHA256 {

@@ -106,6 +106,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 func (e *Queue) Close(q *Query, connected []zre.ID) {
 	e.queries = slices.DeleteFunc(e.queries, func(other *Query) bool { return other == q })
 	e.abandonArrivals(q)
+	e.noteOrphans(q, connected)
 	e.isServed[q.sender.ID] = len(q.asked) < MaxFiles && !q.IsPreview // another query may follow a full one
 	wasServed := e.isServed
 	e.isServed = map[zre.ID]bool{}

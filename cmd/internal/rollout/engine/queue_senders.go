@@ -76,7 +76,7 @@ func (e *Queue) CheckSender(f File, from Sender, offer *Offer) error {
 	if offer.mayChange(r.owner()) || isIdentical() {
 		return nil
 	}
-	if _, outdated := r.Accept(f.SHA256, offer, from.source()); outdated == nil {
+	if _, _, outdated := e.accept(f, from, offer); outdated == nil {
 		return ErrOtherSender
 	}
 	return nil

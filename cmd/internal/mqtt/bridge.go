@@ -28,7 +28,8 @@ const (
 	drainInterval = 10 * time.Millisecond
 )
 
-const incompleteWarning = "warning: the broker may not have sent all retained values, so some may be missing or outdated on the mesh: " +
+const incompleteWarning = "warning: the broker may not have sent all retained values, " +
+	"so imports may be missing or outdated, and removed keys may keep their topics: " +
 	"raise its queue limit (for Mosquitto, max_queued_messages) above their number, and let the bridge read and write its status topic"
 
 // connectBackoff is the delay between attempts to connect.
@@ -52,6 +53,7 @@ type bridge struct {
 
 	// These belong to the goroutine that connects.
 	wasConnected bool
+	skipsProbe   bool // the last connection has ended during probeMarkers
 	takeovers    takeovers
 
 	mu     sync.Mutex // is taken under the node's mutex, so its holder must not call the node

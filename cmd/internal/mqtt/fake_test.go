@@ -115,6 +115,17 @@ func (c *fakeConn) suback(codes ...byte) (options []packets.SubOptions) {
 	return options
 }
 
+// list answers the requests for a listing, without any marker, and returns the options of its subscription.
+func (c *fakeConn) list(reasons ...byte) []packets.SubOptions {
+	c.t.Helper()
+	subscribe := expect[*packets.Subscribe](c)
+	c.send(&packets.Suback{PacketID: subscribe.PacketID, Reasons: reasons, Properties: &packets.Properties{}})
+	unsubscribe := expect[*packets.Unsubscribe](c)
+	equal(c.t, unsubscribe.Topics, "zyre/bridges/gw", "zyre/bridges/gw/#")
+	c.send(&packets.Unsuback{PacketID: unsubscribe.PacketID, Reasons: []byte{0, 0}, Properties: &packets.Properties{}})
+	return subscribe.Subscriptions
+}
+
 // ack acknowledges the next messages, which must be "TOPIC PAYLOAD".
 func (c *fakeConn) ack(messages ...string) {
 	c.t.Helper()

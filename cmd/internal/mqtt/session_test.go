@@ -172,7 +172,10 @@ func TestTheVersionOfAKeyIsStoredAtTheBroker(t *testing.T) {
 	m := newMesh(t)
 	m.bridge("gw", configFor(broker.url(), engine.Profile{Maps: []string{"cfg"}}))
 	c, _ := broker.accept(packets.Connack{})
-	c.suback(0, 0)
+	c.suback(0)
+	c.ack(online)
+	c.list(0, 1)
+	equal(t, c.list(0, 0, 1)[:1], packets.SubOptions{Topic: "cfg/#", NoLocal: true, RetainAsPublished: true})
 	for topic, version := range map[string]string{"cfg/unknown": "stamp=1 ttl=0 bound=false", "cfg/left": "stamp=1 ttl=0 bound=true"} {
 		marks := []packets.User{{Key: "zyre-bridge", Value: "EARLIER"}, {Key: "zyre-state", Value: "zyre"}, {Key: "zyre-version", Value: version}}
 		c.send(&packets.Publish{Topic: topic, Payload: []byte("1"), Retain: true, Properties: &packets.Properties{User: marks}})
@@ -201,15 +204,23 @@ func TestARefusedMarkerDoesNotStopImports(t *testing.T) {
 	options := []packets.SubOptions{
 		{Topic: "v/#", QoS: 1, NoLocal: true, RetainAsPublished: true}, {Topic: "zyre/bridges/gw"}, {Topic: "zyre/bridges/gw/#", QoS: 1},
 	}
-	reasons := []byte{1, refused, refused}
-	for _, first := range []int{1, 0} { // The probe lacks the filter.
-		subscribe := expect[*packets.Subscribe](c)
-		equal(t, subscribe.Subscriptions, options[first:]...)
-		c.send(&packets.Suback{PacketID: subscribe.PacketID, Reasons: reasons[first:], Properties: &packets.Properties{}})
-		unsubscribe := expect[*packets.Unsubscribe](c)
-		equal(t, unsubscribe.Topics, "zyre/bridges/gw", "zyre/bridges/gw/#")
-		c.send(&packets.Unsuback{PacketID: unsubscribe.PacketID, Reasons: reasons[1:], Properties: &packets.Properties{}})
-	}
+	equal(t, c.list(refused, refused), options[1:]...) // The probe lacks the filter.
+	equal(t, c.list(1, refused, refused), options...)
+	bridge.want("CONNECTED", "")
+	c.ack(online)
+}
+
+func TestABrokerThatDisconnectsOnTheMarkerIsStillUsed(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{ImportRetained: []string{"v/#"}}))
+	c, _ := broker.accept(packets.Connack{})
+	c.suback(0)
+	expect[*packets.Publish](c)
+	c.conn.Close()
+	c, _ = broker.accept(packets.Connack{})
+	c.suback(0)
+	c.list(1, 0, 1)
 	bridge.want("CONNECTED", "")
 	c.ack(online)
 }

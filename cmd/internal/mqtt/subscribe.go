@@ -35,17 +35,21 @@ func (s *session) subscribe(ctx context.Context) error {
 			return err
 		}
 	}
-	// This precedes the listings, whose marker replaces the status of an earlier bridge.
-	for _, filter := range s.engine.StateFilters() {
-		if err := s.subscribeForState(ctx, filter); err != nil {
-			return err
-		}
+	// The statuses come first, because the marker replaces that of an earlier bridge.
+	state := s.engine.StateFilters()
+	if err := s.excuseRefusal(s.subscribeTo(ctx, 0, stateOptions(state[0]))); err != nil {
+		return err
 	}
-	if len(s.cfg.ImportRetained) == 0 {
-		return nil
+	if err := s.awaitStored(ctx); err != nil || len(s.cfg.Maps)+len(s.cfg.ImportRetained) == 0 {
+		return err
 	}
 	if err := s.probeMarkers(ctx); err != nil {
 		return err
+	}
+	for _, filter := range state[1:] {
+		if err := s.excuseRefusal(s.listStored(ctx, 0, stateOptions(filter))); err != nil {
+			return err
+		}
 	}
 	for i, subscription := range imports {
 		if !subscription.WantsStored {
@@ -80,22 +84,27 @@ func (s *session) subscribeForImports(ctx context.Context, subscription engine.S
 	return nil
 }
 
-func (s *session) subscribeForState(ctx context.Context, filter string) error {
-	// With QoS 0, the retained topics do not displace imports from the broker's queue.
-	err := s.subscribeTo(ctx, 0, paho.SubscribeOptions{Topic: filter, NoLocal: true, RetainAsPublished: true})
-	if errors.As(err, new(refusal)) {
-		s.warn(err.Error() + "; without it, stale retained topics and other bridges are not detected")
-		return nil
-	}
-	if err != nil {
+// stateOptions has QoS 0, so that the retained topics do not displace imports from the broker's queue.
+func stateOptions(filter string) paho.SubscribeOptions {
+	return paho.SubscribeOptions{Topic: filter, NoLocal: true, RetainAsPublished: true}
+}
+
+// excuseRefusal turns the refusal of a subscription to state into a warning.
+func (s *session) excuseRefusal(err error) error {
+	if !errors.As(err, new(refusal)) {
 		return err
 	}
-	return s.awaitStored(ctx)
+	s.warn(err.Error() + "; without it, stale retained topics and other bridges are not detected")
+	return nil
 }
 
 // probeMarkers stores the marker, and requests an empty listing. No queue can overflow during that one, so it shows
 // whether markers work with this broker and this account.
 func (s *session) probeMarkers(ctx context.Context) error {
+	if s.skipsProbe {
+		s.skipsProbe = false
+		return nil
+	}
 	status := s.engine.Status()
 	marks := append(s.marks(status), packets.User{Key: markerProperty, Value: s.marker})
 	answer, err := s.client.Publish(ctx, &paho.Publish{
@@ -103,9 +112,13 @@ func (s *session) probeMarkers(ctx context.Context) error {
 		Properties: &paho.PublishProperties{User: paho.UserPropertiesFromPacketUser(marks)},
 	})
 	if err != nil && answer == nil { // After a refusal, no marker arrives.
+		s.skipsProbe = true // Some brokers disconnect instead of refusing.
 		return fmt.Errorf("cannot publish %s: %w", status.Topic, err)
 	}
-	return s.listStored(ctx, 0)
+	if err := s.listStored(ctx, 0); !errors.As(err, new(refusal)) {
+		return err
+	}
+	return nil
 }
 
 // listStored subscribes to at most one filter, and asks for its stored messages.
@@ -118,9 +131,9 @@ func (s *session) listStored(ctx context.Context, id int, filter ...paho.Subscri
 	status := s.engine.Status()
 	direct := paho.SubscribeOptions{Topic: status.Topic}
 	queued := paho.SubscribeOptions{Topic: status.Topic + "/#", QoS: 1}
-	err := s.subscribeTo(ctx, id, append(filter, direct, queued)...)
-	if isProbeRefused := len(filter) == 0 && errors.As(err, new(refusal)); err != nil && !isProbeRefused {
-		return err
+	refused := s.subscribeTo(ctx, id, append(filter, direct, queued)...)
+	if refused != nil && !errors.As(refused, new(refusal)) {
+		return refused
 	}
 	if err := s.awaitStored(ctx); err != nil {
 		return err
@@ -128,7 +141,7 @@ func (s *session) listStored(ctx context.Context, id int, filter ...paho.Subscri
 	if answer, err := s.client.Unsubscribe(ctx, &paho.Unsubscribe{Topics: []string{direct.Topic, queued.Topic}}); answer == nil {
 		return fmt.Errorf("cannot unsubscribe from %s: %w", status.Topic, err)
 	}
-	return nil
+	return refused
 }
 
 // subscribeTo sends one request, with a subscription identifier unless id is 0. Only a refusal of the first filter

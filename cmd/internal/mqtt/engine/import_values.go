@@ -30,8 +30,8 @@ type resync struct {
 }
 
 // MarkerArrived records a marker, which the broker sends after the stored messages of a subscription unless it has
-// dropped some. An empty listing comes first, and then one for each subscription with WantsStored. Each has a direct
-// marker, and then a queued one. Before a direct marker, a queued one is just a stored message that the filter matches.
+// dropped some. An empty listing comes first, and then one for each map and each subscription with WantsStored. Each has
+// a direct marker, and then a queued one. Before a direct marker, a queued one is just a stored message that the filter matches.
 func (e *Engine) MarkerArrived(isQueued bool) {
 	r := &e.resync
 	if !isQueued {
@@ -149,7 +149,7 @@ func (e *Engine) finishResync(now mono.Time) {
 	r.isActive = false
 	table := &e.imports.values
 	hasMarkers := r.completeListings > 0 // If even the empty listing lacks them, their absence proves nothing.
-	isTruncated := hasMarkers && r.completeListings <= len(broadest(e.cfg.ImportRetained))
+	isTruncated := hasMarkers && r.completeListings <= len(e.cfg.Maps)+len(broadest(e.cfg.ImportRetained))
 	r.needsWarning = isTruncated || (!hasMarkers && len(table.byTopic) >= shortListing)
 	for _, v := range e.imports.review() {
 		switch {

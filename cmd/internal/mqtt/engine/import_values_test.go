@@ -141,10 +141,10 @@ func TestAnExpiryDoesNotClearTheValueOfANode(t *testing.T) {
 }
 
 func TestValuesAreKeptUnlessEveryListingIsComplete(t *testing.T) {
-	// The profile has two listings, after the empty one. Each letter is a direct or a queued marker.
+	// The profile has two listings, after the empty one and that of its map. Each letter is a direct or a queued marker.
 	for markers, isComplete := range map[string]bool{
-		"dqdqdq": true, "dqddqq": true, "dqqdqqdq": true,
-		"dq": false, "dqdq": false, "dqddq": false, "dqqdq": false, "dqdqqd": false,
+		"dqdqdqdq": true, "dqdqddqq": true, "dqdqqdqqdq": true,
+		"dq": false, "dqdqdq": false, "dqdqddq": false, "dqdqqdq": false, "dqdqdqqd": false,
 		"": true, "qqqqqq": true, // Markers do not work with this broker.
 	} {
 		h := withValues(t).settle()

@@ -44,7 +44,7 @@ func (e *Engine) Subscriptions(hasIdentifiers bool) []Subscription {
 }
 
 // StateFilters returns the subscriptions through which the bridge reads the retained topics that it
-// maintains. None equals one of Subscriptions, which it would replace at the broker.
+// maintains: that of the prefix, and then one for each map. None equals one of Subscriptions, which it would replace at the broker.
 func (e *Engine) StateFilters() []string {
 	imports := slices.Concat(e.Subscriptions(true), e.Subscriptions(false))
 	var filters []string

@@ -13,7 +13,9 @@ import (
 // poll polls the file and the wall clock, and passes both to the engine.
 func (b *Box) poll() {
 	view, err := b.file.View()
-	b.log.fileError(err)
+	if b.ctx.Err() == nil { // Close may have closed the file meanwhile.
+		b.log.fileError(err)
+	}
 	b.do(func(now mono.Time) {
 		if err != nil {
 			b.engine.LookFailed()

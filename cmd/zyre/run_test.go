@@ -106,6 +106,9 @@ func TestLongNamesAreRefused(t *testing.T) {
 	}
 }
 
+// maxDescriptionWords keeps the description of a command to about one screen.
+const maxDescriptionWords = 350
+
 func TestEveryCommandHasHelp(t *testing.T) {
 	t.Parallel()
 	var check func(cmd *cobra.Command)
@@ -115,6 +118,9 @@ func TestEveryCommandHasHelp(t *testing.T) {
 		}
 		if cmd.Short == "" || cmd.Long == "" || cmd.Example == "" {
 			t.Errorf("%q lacks one of short text, paragraph and examples", cmd.CommandPath())
+		}
+		if words := len(strings.Fields(cmd.Long)); words > maxDescriptionWords {
+			t.Errorf("%q: its description has %d words: move the details to the manual", cmd.CommandPath(), words)
 		}
 		for _, text := range []string{cmd.Long, cmd.Example} {
 			for line := range strings.Lines(text) {

@@ -101,7 +101,7 @@ func (b *bridge) retain(m engine.Message) string {
 	// A later subscriber must not take an earlier value for the current one.
 	hooks.Of(b.node).Withdraw(m.Topic)
 	if errors.Is(err, zyre.ErrTooLarge) {
-		return "it exceeds the node's limits on the number and size of retained values"
+		return "the bridge has reached its limit on the number or size of retained values"
 	}
 	return importFailure(err)
 }

@@ -30,8 +30,6 @@ type Device struct {
 	Guest string    `json:"guest,omitempty"` // the ID of the seat's guest, or "" for the host
 	Label string    `json:"label,omitempty"` // such as "Firefox on Android"
 	Added time.Time `json:"added,omitzero"`
-	// NeedsLink means that a guest's device has no access until Chat.Readmit is called.
-	NeedsLink bool `json:"needs_link,omitempty"`
 }
 
 // A linkedDevice is a Device that has not been revoked yet.
@@ -101,7 +99,7 @@ func (c *Chat) SeatOfDevice(id string) (seat *Seat, access context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d := c.device(id)
-	if d == nil || d.NeedsLink {
+	if d == nil {
 		return nil, nil
 	}
 	return c.seatOf(d.Guest), d.access

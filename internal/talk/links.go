@@ -1,14 +1,19 @@
 package talk
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -24,8 +29,45 @@ func (c *Chat) RememberPassphrase() (err error) {
 	if c.state == nil {
 		return nil
 	}
-	c.state.hasSwitched, err = c.state.mesh.Remember()
+	mesh := c.state.mesh
+	c.state.hasSwitched, err = mesh.Remember()
+	if c.state.hasSwitched || !mesh.WasRemembered() {
+		c.earlier.changing.Lock()
+		for _, old := range mesh.Earlier() {
+			if old.HasEndedLinks() {
+				_ = removeStoredLinks(old.Path) // the mark stays, so the chat that runs there repeats this
+			}
+		}
+		c.earlier.changing.Unlock()
+	}
 	return errors.Join(err, c.RemoveEndedLinks())
+}
+
+// removeStoredLinks is like RemoveEndedLinks for a directory in which no chat is running. The mark alone would not
+// stop release 0.9.0, which ignores and erases it.
+func removeStoredLinks(dir string) error {
+	lock, err := disk.LockBeside(filepath.Join(dir, identityFile))
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	_ = os.Remove(filepath.Join(dir, LinkFile)) // the devices must go even if this fails
+	path := filepath.Join(dir, profileFile)
+	info, statErr := os.Stat(path)
+	p, err := jsonfile.Read[profile](dir, profileFile, stateVersion, nil)
+	if err := cmp.Or(statErr, err); err != nil || len(p.Guests)+len(p.Devices) == 0 {
+		return err
+	}
+	for _, g := range p.Guests {
+		if model.IsHex(g.ID, model.GuestDigits) {
+			p.Devices = append(p.Devices, Device{ID: g.ID, Guest: g.ID}) // as in restoreDevices
+		}
+	}
+	p.Devices = lockedOut(p.Devices)
+	if err := jsonfile.Write(dir, profileFile, stateVersion, p); err != nil {
+		return err
+	}
+	return os.Chtimes(path, time.Time{}, info.ModTime()) // it shows when the mesh was last used
 }
 
 // HasSwitched reports whether RememberPassphrase has found a switch.
@@ -66,32 +108,55 @@ func (c *Chat) RemoveEndedLinks() error {
 func (c *Chat) lockOutDevices() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var returning []Device
-	for _, s := range c.guests {
-		returning = append(returning, s.devices()[0])
+	var all []Device
+	for _, d := range c.devices {
+		all = append(all, d.Device)
 	}
 	c.unlink(func(Device) bool { return true }, ErrRevoked)
-	for _, d := range returning {
-		d.NeedsLink = true
+	for _, d := range lockedOut(all) {
 		c.link(d)
 	}
 	c.host.emit(Event{Kind: PeopleChanged})
+}
+
+// lockedOut returns the first device of each guest, under its lockedID.
+func lockedOut(devices []Device) (returning []Device) {
+	for _, d := range devices {
+		isFirst := !slices.ContainsFunc(returning, func(other Device) bool { return other.Guest == d.Guest })
+		if d.Guest != "" && isFirst && model.IsHex(d.ID, model.GuestDigits) {
+			d.ID = lockedID(d.ID)
+			returning = append(returning, d)
+		}
+	}
+	return returning
+}
+
+// lockedID returns an ID that no browser has, but that Readmit recognizes. Release 0.9.0 would drop a flag instead.
+func lockedID(id string) string {
+	const zeros = "00000000"
+	return zeros + id[min(len(zeros), len(id)):]
 }
 
 // Readmit gives a device that has opened the current link its guest's seat again, and reports whether it has one.
 func (c *Chat) Readmit(id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	d := c.device(id)
+	d := cmp.Or(c.device(id), c.device(lockedID(id)))
 	if d != nil {
-		d.NeedsLink = false
+		d.ID = id
 		c.profileChanged()
 	}
 	return d != nil
 }
 
-// IsReplaced reports whether the user has switched from the passphrase of cfg to another one. root is an Options.Dir.
-func IsReplaced(root string, cfg zyre.Config) bool { return meshdir.IsReplaced(root, cfg) }
+// WasReplaced reports whether the user had switched from this chat's passphrase to another one. cfg is that of Start.
+// A chat that stores nothing looks in root, which is an Options.Dir. That can take as long as deriving a key.
+func (c *Chat) WasReplaced(root string, cfg zyre.Config) bool {
+	if c.state == nil {
+		return meshdir.IsReplaced(root, cfg)
+	}
+	return c.state.mesh.WasReplaced()
+}
 
 // LastUse returns when the user last chatted in this cluster with a passphrase and no other security, or the zero time
 // if that is unknown. It takes as long as deriving a key.

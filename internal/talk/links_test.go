@@ -7,8 +7,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -56,6 +58,23 @@ func (l *laptop) asRelease090() {
 	}
 }
 
+// asRelease090In leaves the records as a run of that release with a passphrase does, and starts the chat with it.
+func (l *laptop) asRelease090In(passphrase string) {
+	l.asRelease090()
+	cfg := zyre.Config{Security: &zyre.Security{Secret: passphrase}}
+	dir := check.Must(meshdir.Choose(l.root, cfg, false)).Path
+	path := filepath.Join(dir, "mesh.json")
+	text := regexp.MustCompile(`,"left":{.*?}`).ReplaceAll(check.Must(os.ReadFile(path)), nil)
+	check.NoError(l.t, os.WriteFile(path, text, 0o600))
+	l.touch(dir)
+	l.switchTo(passphrase)
+}
+
+// touch makes a directory look like the most recently used one.
+func (l *laptop) touch(dir string) {
+	check.NoError(l.t, os.Chtimes(filepath.Join(dir, profileFile), time.Time{}, time.Now().Add(time.Hour)))
+}
+
 func TestWhichStartsEndLinks(t *testing.T) {
 	for name, tt := range map[string]struct {
 		steps    func(l *laptop)
@@ -76,6 +95,22 @@ func TestWhichStartsEndLinks(t *testing.T) {
 		"an upgrade":                {func(l *laptop) { l.asRelease090(); l.switchTo("one") }, true},
 		"an upgrade and a typo":     {func(l *laptop) { l.asRelease090(); l.use("typo"); l.switchTo("one") }, true},
 		"a switch before upgrading": {func(l *laptop) { l.use("two"); l.asRelease090(); l.use("one") }, false},
+		"a switch whose marks release 0.9.0 has erased": {func(l *laptop) {
+			l.switchTo("two")
+			l.asRelease090In("one")
+		}, false},
+		"a return whose marks release 0.9.0 has erased": {func(l *laptop) {
+			l.switchTo("two")
+			l.switchTo("one")
+			l.asRelease090In("one")
+		}, false},
+		"a switch before upgrading that moved no notes": {func(l *laptop) {
+			l.opt.History = Private
+			l.use("two")
+			l.asRelease090()
+			l.touch(l.Dir())
+			l.use("one")
+		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLaptop(t)
@@ -85,6 +120,28 @@ func TestWhichStartsEndLinks(t *testing.T) {
 			l.wantLinks(tt.areValid)
 		})
 	}
+}
+
+func TestAnUpgradeKeepsTheLinksOfACopiedState(t *testing.T) {
+	l := newLaptop(t)
+	l.use("one")
+	old := l.Dir()
+	l.use("two")
+	l.invite()
+	l.asRelease090()
+	l.touch(old)
+	l.switchTo("two")
+	l.wantLinks(true)
+}
+
+func TestASwitchKeepsTheDateOfTheLastUse(t *testing.T) {
+	l := newLaptop(t)
+	l.switchTo("one")
+	l.invite()
+	l.use("two")
+	before := LastUse(l.root, "", "one")
+	check.NoError(t, l.RememberPassphrase())
+	check.Equal(t, "the date stays", LastUse(l.root, "", "one").Equal(before), true)
 }
 
 func TestASwitchEndsTheLinksOfTheMeshThatItEnters(t *testing.T) {
@@ -126,7 +183,7 @@ func TestLinksStayEndedUntilTheirRemovalIsSaved(t *testing.T) {
 		path := filepath.Join(l.Dir(), name)
 		check.NoError(t, l.Save())
 		l.state.saving.Lock()
-		check.NoError(t, errors.Join(os.Remove(path), os.MkdirAll(filepath.Join(path, "in the way"), 0o700)))
+		check.NoError(t, errors.Join(os.RemoveAll(path), os.MkdirAll(filepath.Join(path, "in the way"), 0o700)))
 		l.state.saving.Unlock()
 		check.Equal(t, "the removal fails because of "+name, l.RemoveEndedLinks() != nil, true)
 		check.Equal(t, "the mark stays", l.HasEndedLinks(), true)
@@ -142,7 +199,7 @@ func TestOnlyASwitchReplacesAPassphrase(t *testing.T) {
 	l.switchTo("two")
 	l.use("typo")
 	for passphrase, want := range map[string]bool{"one": true, "two": false, "typo": false, "unused": false} {
-		check.Equal(t, passphrase, IsReplaced(l.root, zyre.Config{Security: &zyre.Security{Secret: passphrase}}), want)
+		check.Equal(t, passphrase, new(Chat).WasReplaced(l.root, zyre.Config{Security: &zyre.Security{Secret: passphrase}}), want)
 	}
 	check.Equal(t, "a used passphrase has no date", LastUse(l.root, "", "one").IsZero(), false)
 	check.Equal(t, "an unused passphrase has no date", LastUse(l.root, "", "unused").IsZero(), true)

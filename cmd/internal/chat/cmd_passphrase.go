@@ -125,7 +125,7 @@ func (s *settings) remember(cmd *cobra.Command, core *talk.Chat, cfg zyre.Config
 		return ""
 	}
 	isChosen := s.handover != nil
-	if !isChosen && talk.IsReplaced(cmp.Or(s.stateRoot(cmd), cli.DefaultChatState()), cfg) {
+	if !isChosen && core.WasReplaced(cmp.Or(s.stateRoot(cmd), cli.DefaultChatState()), cfg) {
 		warning = fmt.Sprintf("You had replaced the passphrase in %s. Everybody who ever had it can read along, and your "+
 			"colleagues may be using a newer one.", cli.Absolute(cmd.Flag(secretFlag).Value.String()))
 	}

@@ -164,11 +164,11 @@ func (d *Dir) Claim() error {
 		r.RelativeList = relative(filepath.Dir(d.Path), m.list)
 		r.Keys = m.keys
 	}
-	isReturn := d.isReturn()
+	isReturn, isCertain := d.isReturn()
 	r.WasLeft = d.record.WasLeft || isReturn
 	r.MustWithhold = d.record.MustWithhold || (isReturn && !d.IsPrivate())
 	r.Standing = d.record.Standing
-	r.Links = d.record.links(isReturn)
+	r.Links = d.record.links(isCertain)
 	d.hasEndedLinks = r.Links == linksEnded
 	err := d.write(r)
 	if err != nil {

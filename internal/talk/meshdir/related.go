@@ -93,7 +93,8 @@ func (d *Dir) IsOpenRelative(other *Dir) bool {
 func (d *Dir) IsGuessed() bool { return !d.isRecorded() && d.name() != Open }
 
 // isReturn reports whether the user has left the directory since its last run. Claim calls it with the old record.
-func (d *Dir) isReturn() bool {
+// isCertain is false if that may only seem so, because a copy has changed the times of the files.
+func (d *Dir) isReturn() (isReturn, isCertain bool) {
 	// A roster sets no mark, and neither does a move that has failed or had no history.
 	successors := d.filter(func(other *Dir) bool {
 		isNewer := other.saved.After(d.saved)
@@ -103,7 +104,10 @@ func (d *Dir) isReturn() bool {
 		isRelative := other.family() == d.mesh.family() && !d.mesh.dependsOnList() // a family can have several lists
 		return isNewer && isRelative && !d.IsOpenRelative(other)
 	})
-	return d.record.Passed != nil || (!d.IsNew && len(successors) > 0)
+	if isLeft := d.record.Passed != nil; isLeft || d.IsNew {
+		return isLeft, isLeft
+	}
+	return len(successors) > 0, slices.ContainsFunc(successors, func(other *Dir) bool { return other.record.Passed == nil })
 }
 
 // IsPrivate reports whether the mesh is encrypted, and does not admit everybody.

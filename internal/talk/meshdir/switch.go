@@ -39,7 +39,7 @@ func (r record) links(isLeft bool) string {
 // another one until now, in which case the links of this directory end too.
 func (d *Dir) Remember() (isSwitch bool, err error) {
 	family := d.filter(d.isInFamily)
-	isSwitch = d.IsChosen || d.record.Standing == replaced || slices.ContainsFunc(family, (*Dir).WasRemembered)
+	isSwitch = d.IsChosen || d.WasReplaced() || slices.ContainsFunc(family, (*Dir).WasRemembered)
 	if !isSwitch && d.WasRemembered() {
 		return false, nil
 	}
@@ -60,6 +60,9 @@ func (d *Dir) Remember() (isSwitch bool, err error) {
 
 // WasRemembered reports whether Remember had chosen the directory before this start.
 func (d *Dir) WasRemembered() bool { return d.record.Standing == remembered }
+
+// WasReplaced reports whether Remember had chosen a related directory instead, before this start.
+func (d *Dir) WasReplaced() bool { return d.record.Standing == replaced }
 
 // EndLinks marks the links of the directory as ended. After an error, only this process knows that.
 func (d *Dir) EndLinks() error {
@@ -93,7 +96,7 @@ func (d *Dir) update(change func(*record)) error {
 
 // IsReplaced reports whether the user has switched from the passphrase of cfg to another one. It writes nothing.
 func IsReplaced(root string, cfg zyre.Config) bool {
-	isReplaced := func(d *Dir) bool { return d.record.Standing == replaced }
+	isReplaced := func(d *Dir) bool { return d.WasReplaced() && d.name() != Open }
 	hasPassphrase := cfg.Security != nil && cfg.Security.Secret != ""
 	if !hasPassphrase || !slices.ContainsFunc(list(root), isReplaced) { // Choose is slow with a passphrase
 		return false

@@ -148,3 +148,16 @@ test("going back to a passphrase lets in neither its link nor its devices, and t
   await go(mia, "Notes to self");
   await sees(mia, "My bus leaves at six");
 });
+
+test("after a change that has failed, the window does not offer the old passphrase as the new one", async () => {
+  await showWays(ann.page);
+  const list = path.join(stateOf(ann), "window-all.secret");
+  rmSync(list);
+  mkdirSync(list);
+  await button(ann.page, "Create a new passphrase").click();
+  await button(ann.page, "Create it").click();
+  await shows(ann.page, "nothing has changed");
+  await ann.page.reload();
+  await button(ann.page, "Encryption").waitFor();
+  assert.equal(await dialog(ann.page).count(), 0);
+});

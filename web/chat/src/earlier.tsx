@@ -67,7 +67,7 @@ function Stored({ chat, history: { id, count, first, last, keep, lasts } }: { ch
           {dates.formatRange(first, last)}
           <small class="hint">
             {counted(count, "message")}, kept {keep === "forever" ? keep : `for ${keep}`}
-            {lasts && keep !== "forever" && ", except that those of its final 30 days never expire"}
+            {lasts && keep !== "forever" && ". The last 30 days stay until you delete them."}
           </small>
         </p>
         <a class="button" href={linkURL(`api/earlier/${id}/zip`)} download="">

@@ -50,22 +50,28 @@ export function MoveHint({ chat, presence, onEncryption }: Props & { onEncryptio
 }
 
 /**
- * setSharing stores whether this tab shows the passphrase after its next load, and returns the previous value. It must
- * not use the URL or the name of the tab, which another site can choose.
+ * setCreator stores the ID of the chat in which this tab is creating a passphrase, or "", and returns the previous
+ * value. It must not use the URL or the name of the tab, which another site can choose.
  */
-function setSharing(isOn: boolean): boolean {
-  const key = "share-passphrase";
+function setCreator(id: string): string {
+  const key = "passphrase-creator";
   try {
-    const wasOn = sessionStorage.getItem(key) === "true";
-    sessionStorage.setItem(key, String(isOn));
-    return wasOn;
+    const previous = sessionStorage.getItem(key) ?? "";
+    sessionStorage.setItem(key, id);
+    return previous;
   } catch {
-    return false; // the lock button still shows it
+    return ""; // the lock button still shows the passphrase
   }
 }
 
-/** hasNewPassphrase is true if this tab has just created the passphrase, which the user now has to pass on. */
-export const hasNewPassphrase = setSharing(false);
+const creator = setCreator("");
+
+/**
+ * hasNewPassphrase is true if this tab has just created the passphrase, which the user now has to pass on. Each
+ * passphrase has its own ID, so the same ID means that the change has failed or was interrupted.
+ */
+export const hasNewPassphrase = ({ encrypted, self }: Presence) =>
+  Boolean(encrypted) && creator !== "" && creator !== self.id;
 
 export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
   return (
@@ -115,7 +121,7 @@ function Passphrases({ chat, presence }: Props) {
       <p>To let colleagues join, give them your passphrase. They enter it under Encrypt or the lock button.</p>
       {failure}
       {/* Otherwise closed, because the user may be sharing the screen. */}
-      <details open={hasNewPassphrase}>
+      <details open={hasNewPassphrase(presence)}>
         <summary>Show the passphrase</summary>
         {saved?.passphrase && <Secret text={saved.passphrase} />}
         <p class="hint">
@@ -158,21 +164,26 @@ function Ways({ chat, presence, earlier }: Props & { earlier: Passphrase[] }) {
   const shownWarning = warning?.about === text ? warning.text : undefined;
   const enter = async (event: Event) => {
     event.preventDefault();
-    setSharing(false);
+    setCreator("");
     const reply = await entering.ask({ do: "enterPassphrase", text, confirmed: false });
     setWarning({ about: text, text: reply?.warning });
   };
   const create = () => {
-    setSharing(true);
+    setCreator(presence.self.id);
     choosing.ask({ do: "createPassphrase" });
   };
   return (
     <div class="ways">
       <p class="hint">
-        Your settings and notes come along, and you can still read your earlier messages. Colleagues who are away will
-        not get the messages that they have missed, including waiting whispers.
+        Your settings and notes come along, and you can still read your earlier messages. Colleagues who are offline
+        will not get the messages that they have missed, including waiting whispers.
       </p>
-      {hasLinks && <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>}
+      {hasLinks && (
+        <p class="caution">
+          Your guests and devices will be disconnected, and need a new link. The notes and whispers of guests do not
+          come along, so let them save what they need first.
+        </p>
+      )}
       <form onSubmit={enter}>
         <label for="passphrase">Passphrase from a colleague</label>
         <div class="address">
@@ -206,7 +217,7 @@ function Ways({ chat, presence, earlier }: Props & { earlier: Passphrase[] }) {
           </>
         )}
       </form>
-      <h3>{presence.encrypted ? "Has it leaked? Everybody then needs the new one." : "Are you the first?"}</h3>
+      <h3>{presence.encrypted ? "Has someone left, or has it leaked?" : "Are you the first?"}</h3>
       {isAsking ? (
         <Question action="Create it" onConfirm={create} onCancel={() => setAsking(false)}>
           You cannot chat with your colleagues until they enter the new passphrase.
@@ -231,7 +242,7 @@ function Reuse({ chat, passphrase: { text, lastUse } }: { chat: Chat; passphrase
   const { ask, failure } = useRequests(chat);
   const [warning, setWarning] = useState<string>();
   const enter = async (confirmed: boolean) => {
-    setSharing(false);
+    setCreator("");
     setWarning((await ask({ do: "enterPassphrase", text, confirmed }))?.warning);
   };
   return (

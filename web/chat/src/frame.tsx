@@ -46,7 +46,7 @@ const dialogs = {
 export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
   const [dialog, setDialog] = useState<"menu" | keyof typeof dialogs | undefined>(() =>
-    presence.encrypted && hasNewPassphrase ? "encryption" : undefined,
+    hasNewPassphrase(presence) ? "encryption" : undefined,
   );
   useShortcut(useCallback(() => setDialog("switcher"), []));
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));

@@ -150,13 +150,16 @@ func (c *Chat) Readmit(id string) bool {
 }
 
 // WasReplaced reports whether the user had switched from this chat's passphrase to another one. cfg is that of Start.
-// A chat that stores nothing looks in root, which is an Options.Dir. That can take as long as deriving a key.
+// A chat that stores nothing calls IsReplaced with root.
 func (c *Chat) WasReplaced(root string, cfg zyre.Config) bool {
 	if c.state == nil {
-		return meshdir.IsReplaced(root, cfg)
+		return IsReplaced(root, cfg)
 	}
 	return c.state.mesh.WasReplaced()
 }
+
+// IsReplaced is like Chat.WasReplaced for the chats in root, which is an Options.Dir. It can take as long as deriving a key.
+func IsReplaced(root string, cfg zyre.Config) bool { return meshdir.IsReplaced(root, cfg) }
 
 // LastUse returns when the user last chatted in this cluster with a passphrase and no other security, or the zero time
 // if that is unknown. It takes as long as deriving a key.

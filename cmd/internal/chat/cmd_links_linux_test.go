@@ -76,6 +76,8 @@ func TestOnlyAPassphraseThatIsRememberedEndsTheLink(t *testing.T) {
 			check.Equal(t, "the link has ended", d.token("--state", string(d.store), "--secret-file", stale) != token, tt.isEnded)
 			stdout, stderr := d.output("--secret-file", stale)
 			check.Equal(t, "a further script warns", strings.Contains(stderr, replacedWarning+stale), tt.isEnded)
+			_, stderr = d.output("--state", t.TempDir(), "--secret-file", stale)
+			check.Equal(t, "one with its own state warns", strings.Contains(stderr, replacedWarning+stale), tt.isEnded)
 			check.Equal(t, "a warning in its results", strings.Contains(stdout, replacedWarning), false)
 		})
 	}

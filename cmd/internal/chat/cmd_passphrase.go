@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -117,24 +118,32 @@ func (s *settings) isLike(cmd *cobra.Command, last LastRun) bool {
 // remember records a chat that has just started. If later starts will use its passphrase, that completes a switch to
 // it. It returns a warning if the user may not want that passphrase.
 func (s *settings) remember(cmd *cobra.Command, core *talk.Chat, cfg zyre.Config) (warning string) {
-	if warning = s.compareWithLast(cmd, cfg.Security); warning != "" {
-		return warning // If the chat were recorded, one stale login would end the warning.
-	}
-	isRecorded := s.recordRun(cmd, core)
-	if cfg.Security == nil || cfg.Security.Secret == "" {
-		return ""
-	}
+	hasPassphrase := cfg.Security != nil && cfg.Security.Secret != ""
 	isChosen := s.handover != nil
-	if !isChosen && core.WasReplaced(cmp.Or(s.stateRoot(cmd), cli.DefaultChatState()), cfg) {
+	if hasPassphrase && !isChosen && s.isReplaced(cmd, core, cfg) {
 		warning = fmt.Sprintf("You had replaced the passphrase in %s. Everybody who ever had it can read along, and your "+
 			"colleagues may be using a newer one.", cli.Absolute(cmd.Flag(secretFlag).Value.String()))
 	}
-	if isChosen || isRecorded || s.isDefault(cmd, cfg.Security.Secret) {
+	if difference := s.compareWithLast(cmd, cfg.Security); difference != "" {
+		return strings.TrimSpace(warning + " " + difference) // If the chat were recorded, one stale login would end the warning.
+	}
+	isRecorded := s.recordRun(cmd, core)
+	if hasPassphrase && (isChosen || isRecorded || s.isDefault(cmd, cfg.Security.Secret)) {
 		if err := core.RememberPassphrase(); err != nil {
-			s.notices = append(s.notices, "The links for guests and devices of your earlier passphrases may still work: "+err.Error()+".")
+			reason, _, _ := strings.Cut(err.Error(), "\n") // each directory fails in the same way
+			s.notices = append(s.notices, "The links for guests and devices of your earlier passphrases may still work: "+reason+".")
 		}
 	}
 	return warning
+}
+
+// isReplaced reports whether the user has switched from the chat's passphrase to another one. A script with its own
+// state directory also looks in the user's, because that is where a person switches.
+func (s *settings) isReplaced(cmd *cobra.Command, core *talk.Chat, cfg zyre.Config) bool {
+	usual := cli.Absolute(cli.DefaultChatState())
+	root := cli.Absolute(cmp.Or(s.stateRoot(cmd), usual))
+	hasOwnState := root != usual && !s.isPerson(cmd)
+	return core.WasReplaced(root, cfg) || (hasOwnState && talk.IsReplaced(usual, cfg))
 }
 
 // isDefault reports whether a start without security options would use the passphrase of this chat.
@@ -198,6 +207,9 @@ func (s *settings) encryption(cmd *cobra.Command, dir string) Encryption {
 	case source != "":
 		e.current = ""
 		e.lock = "This chat is secured by " + source + ". The window never replaces that, because it could make the chat less secure."
+		if cmd.Flag(secretFlag).Value.String() != "" {
+			e.lock += " To change the passphrase, quit, and start the chat with a file that contains the new one."
+		}
 	case dir == "":
 		e.lock = "This chat stores nothing, so it cannot save a passphrase. Start it with a --state directory of its own, or with --secret-file."
 	case last.hasOwnSecurity() && !cmd.Flags().Changed("state") && !isTurnedOff(cmd):

@@ -28,7 +28,7 @@ func (e *Queue) accept(f File, from Sender, offer *Offer) (base, next Record, er
 	base = *a.before
 	base.Path = newest.Path
 	base.Labels = newest.Labels
-	isHere := base.SHA256 == newest.SHA256 || e.inbox.Present(f).File.SHA256 == newest.SHA256 || e.isWriting(a.file)
+	isHere := e.inbox.Present(f).File.SHA256 == newest.SHA256 || e.isWriting(a.file)
 	instead, conflict := base.Accept(f.SHA256, offer, from.source())
 	switch {
 	case isHere || conflict != nil || f.SHA256 == base.SHA256:
@@ -48,7 +48,6 @@ func (e *Queue) lastArrived(newest Record) *Record {
 		return &noRecord
 	}
 	before := newest
-	before.Refusal = Refusal{}
 	before.Labels = ""
 	return &before
 }

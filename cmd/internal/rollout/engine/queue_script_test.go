@@ -33,6 +33,7 @@ type script struct {
 	journal  map[string]JournalEntry
 	records  map[string]Record
 	outdated map[File]bool
+	receipt  File
 	queries  map[string]*Query
 	checks   map[string][]*Check // by the name of the query; oldest first
 	job      *Job                // the last one that Next returned
@@ -50,7 +51,7 @@ func (s *script) CheckLatest(f File) error {
 	return nil
 }
 
-func (*script) Present(File) Delivery { return Delivery{} }
+func (s *script) Present(File) Delivery { return Delivery{File: s.receipt} }
 
 func (s *script) reset(hasCommand bool) {
 	s.engine = NewQueue(s, hasCommand)
@@ -96,6 +97,8 @@ func (s *script) do(l *enginetest.Line) {
 		s.store(JournalEntry{Path: f.Name, SHA256: f.SHA256, Stage: Stage(l.Word()), Starts: l.Number()})
 	case "outdated":
 		s.outdated[parseFile(l.Word())] = true
+	case "receipt":
+		s.receipt = parseFile(l.Word())
 	case "lose-journal":
 		clear(s.journal)
 	case "lose-records":

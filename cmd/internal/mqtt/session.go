@@ -163,7 +163,7 @@ func (s *session) begin(ctx context.Context) error {
 	if !hasQoS1 || !offers.RetainAvailable {
 		return refusal{errors.New("the broker must support QoS 1 and retained messages")}
 	}
-	if err := s.subscribe(ctx); err != nil {
+	if err := s.subscribeWhileConnected(ctx); err != nil {
 		return err
 	}
 	if s.wasConnected && !s.connack.SessionPresent && len(s.cfg.Import)+len(s.cfg.ImportRetained) > 0 {

@@ -218,6 +218,7 @@ func TestABrokerThatDisconnectsOnTheMarkerIsStillUsed(t *testing.T) {
 	c.suback(0)
 	expect[*packets.Publish](c)
 	c.conn.Close()
+	bridge.want("WAITING", "the broker closed the connection")
 	c, _ = broker.accept(packets.Connack{})
 	c.suback(0)
 	c.list(1, 0, 1)

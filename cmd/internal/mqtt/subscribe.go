@@ -19,6 +19,25 @@ const markerProperty = "zyre-marker"
 // pingRetry is the time between the pings of awaitStored.
 const pingRetry = time.Second
 
+// subscribeWhileConnected calls subscribe, and cancels it when the connection ends. Paho would wait for its timeout.
+func (s *session) subscribeWhileConnected(ctx context.Context) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		select {
+		case reason := <-s.ended:
+			s.end(reason) // for run, if subscribe has just succeeded
+			cancel(reason)
+		case <-ctx.Done():
+		}
+	}()
+	err := s.subscribe(ctx)
+	if errors.Is(err, context.Canceled) {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
 // subscribe makes all subscriptions, and returns once the broker has sent their stored messages.
 func (s *session) subscribe(ctx context.Context) error {
 	if s.connack.SessionPresent {
@@ -183,8 +202,6 @@ func (s *session) awaitStored(ctx context.Context) error {
 		case <-s.pinger.answered:
 			return nil
 		case <-retry.C:
-		case err := <-s.ended:
-			return err
 		case <-ctx.Done():
 			return ctx.Err()
 		}

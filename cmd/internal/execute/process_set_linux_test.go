@@ -57,7 +57,7 @@ func TestProcessSetMembers(t *testing.T) {
 }
 
 func TestAZombieIsNotAlive(t *testing.T) {
-	cmd := exec.Command("sh", "-c", ":")
+	cmd := exec.Command("true")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -73,6 +73,7 @@ func TestAZombieIsNotAlive(t *testing.T) {
 		t.Errorf("the process started at %d, and its parent at %d", got.started, self.started)
 	}
 	want := process{id: pid, parent: os.Getpid(), group: pid, session: session, started: got.started, zombie: true}
+	want.ignoredSignals = self.ignoredSignals // as under nohup
 	if got != want || (processSet{group: pid}).isAlive() {
 		t.Errorf("got %+v, or it counts as alive", got)
 	}

@@ -129,7 +129,8 @@ need_namespaces() { need_root && need ip iproute2 && need nft nftables; }
 
 install_packages() {
 	[[ $(id -u) == 0 ]] && command -v apt-get >/dev/null || return 1
-	[[ -e $scratch/apt-updated ]] || { apt-get update -qq && touch "$scratch/apt-updated"; } || return
+	# A step in the background may also get here, and apt-get update does not wait for its own lock.
+	[[ -e $scratch/apt-updated ]] || { flock "$CI_CACHE" apt-get update -qq && touch "$scratch/apt-updated"; } || return
 	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends "$@" >/dev/null
 }
 

@@ -15,7 +15,7 @@ mkdir -p "$GOCACHE"
 
 scratch=${CI_PARENT_SCRATCH:-$(mktemp -d)} # shared with the steps in the background
 current_step=
-background_pid=
+background_logs=() # by process ID
 trap finish EXIT
 mkdir -p "$scratch/results" # of all tests: see internal/ci/testlog
 
@@ -41,11 +41,13 @@ run_parts() {
 }
 
 run_steps() {
-	local began
+	local began pid
 	check_names step "$@"
 	build_tool testlog
 	for current_step; do
-		kill -0 "$background_pid" 2>/dev/null || join_background # so that a failure there ends the run early
+		for pid in "${!background_logs[@]}"; do
+			kill -0 "$pid" 2>/dev/null || join_background "$pid" # so that a failure there ends the run early
+		done
 		echo "== $current_step (at $SECONDS s)"
 		began=$SECONDS
 		"step_$current_step"
@@ -54,29 +56,34 @@ run_steps() {
 	current_step=
 }
 
-# start_background STEP… runs steps at the lowest priority, in a process group of their own.
+# start_background NICENESS STEP… runs steps one after another, in a process group of their own.
 start_background() {
+	local log=$scratch/background-$2.log
 	set -m
-	CI_PARENT_SCRATCH=$scratch nice -n 19 .ci/run "$@" </dev/null >"$scratch/background.log" 2>&1 &
-	background_pid=$!
+	CI_PARENT_SCRATCH=$scratch nice -n "$1" .ci/run "${@:2}" </dev/null >"$log" 2>&1 &
+	background_logs[$!]=$log
 	set +m
 }
 
-# join_background waits for those steps, prints their output, and exits if they have failed.
+# join_background [PID] waits for those steps, or for all in the background. It prints their output, and exits if
+# they have failed.
 join_background() {
-	[[ -n $background_pid ]] || return 0
-	local code=0
-	wait "$background_pid" || code=$?
-	background_pid=
-	cat "$scratch/background.log"
-	((code != 0)) || return 0
-	current_step="in the background"
-	exit "$code"
+	local pid code=0
+	for pid in ${1:-${!background_logs[*]}}; do
+		wait "$pid" || code=$?
+		cat "${background_logs[$pid]}"
+		unset "background_logs[$pid]"
+		((code != 0)) || continue
+		current_step="in the background"
+		exit "$code"
+	done
 }
 
 finish() {
-	local status=$?
-	[[ -z $background_pid ]] || kill -- "-$background_pid" 2>/dev/null || true
+	local status=$? pid
+	for pid in "${!background_logs[@]}"; do
+		kill -- "-$pid" 2>/dev/null || true
+	done
 	if [[ -z ${CI_PARENT_SCRATCH:-} ]]; then
 		cat "$scratch/times" "$scratch/remarks" 2>/dev/null || true
 		rm -rf "$scratch" || true

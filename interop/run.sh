@@ -26,7 +26,7 @@ if ((${#missing[@]})); then
 	command -v apt-get >/dev/null || fail "missing: ${missing[*]}"
 	export DEBIAN_FRONTEND=noninteractive
 	apt-get update -qq
-	apt-get install -y -qq "${missing[@]}" >/dev/null
+	apt-get -o DPkg::Lock::Timeout=600 install -y -qq "${missing[@]}" >/dev/null
 fi
 if [[ ! zyrejs/node_modules/.package-lock.json -nt zyrejs/package-lock.json ]]; then
 	npm ci --prefix zyrejs --no-progress --loglevel=error

@@ -79,9 +79,11 @@ func TestABarrierWaitsOnlyForEarlierJobs(t *testing.T) {
 		first, same := l.barrier("a"), l.barrier("a")
 		l.start("a", job)
 		second := l.barrier("a")
+		l.mu.Lock()
 		if got := len(l.busy["a"].waiting); got != 3 {
 			t.Errorf("%d jobs are waiting, want one and two barriers", got)
 		}
+		l.mu.Unlock()
 		wantDuration(t, time.Second, same)
 		wantDuration(t, 0, first)
 		wantDuration(t, time.Second, second)

@@ -47,6 +47,13 @@ func (e beaconTap) Heard(p beacon.Packet) {
 	e.relay.spread(e.m, b)
 }
 
+// setMembers sets who gets the beacons.
+func (a *beaconRelay) setMembers(members []*member) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.members = members
+}
+
 // spread sends a member's beacon to the others.
 func (a *beaconRelay) spread(from *member, b zre.Beacon) {
 	a.mu.Lock()

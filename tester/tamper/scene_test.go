@@ -78,7 +78,7 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 		check.NoError(t, (*a).cert.SavePublic(filepath.Join(keyDir, m.name)))
 		s.run.members = append(s.run.members, m)
 	}
-	s.run.beacons.members = s.run.members
+	s.run.beacons.setMembers(s.run.members)
 	for _, a := range []*actor{s.alice, s.bob} {
 		cfg, err := a.config()
 		check.NoError(t, err)

@@ -57,7 +57,7 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 	err = errors.Join(err, r.end())
 	out := r.out
 	r.members = nil
-	r.beacons.members = nil
+	r.beacons.setMembers(nil)
 	out.More = before.since(ctx)
 	if out.More.leak() && ctx.Err() == nil {
 		out.Count++
@@ -100,7 +100,7 @@ func (r *run) live(ctx context.Context) error {
 		r.members = append(r.members, m)
 		r.own["tcp://"+m.proxy.Addr().String()] = true
 	}
-	r.beacons.members = r.members
+	r.beacons.setMembers(r.members)
 	for _, m := range r.members {
 		cfg, err := m.config()
 		if err == nil {

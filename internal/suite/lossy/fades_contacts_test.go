@@ -63,7 +63,7 @@ func (c *contacts) stationOf(h *memnet.Host) *station {
 // hasRelayPreamble reports whether data contains a preamble of the kind "relay" or "relayed": see
 // docs/protocols/paths.md.
 func hasRelayPreamble(data []byte, from *station) bool {
-	id := from.node.ID()
+	id := from.id.Load()
 	hasKind := func(kind byte) bool { return bytes.Contains(data, append([]byte{0xFE, kind}, id[:]...)) }
 	return hasKind(4) || hasKind(5)
 }

@@ -37,7 +37,8 @@ type station struct {
 	host    *memnet.Host
 	process *memnet.Process
 	cfg     zyre.Config
-	node    *zyre.Node // nil before start
+	node    *zyre.Node              // nil before start
+	id      atomic.Pointer[zyre.ID] // the node's, for the network's goroutines
 }
 
 // A variant is a choice that applies to all stations.
@@ -99,6 +100,7 @@ func (m *mesh) start(s *station) {
 		m.t.Fatal(err)
 	}
 	s.node = node
+	s.id.Store(new(node.ID()))
 	m.note("%s starts as %v", s.name, node.ID())
 }
 

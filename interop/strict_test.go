@@ -6,8 +6,7 @@ import (
 	"context"
 	"maps"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )

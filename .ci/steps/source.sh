@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Checks of the source, and of the module as its users get it.
 
-golangci=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.9.0
+golangci=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
+govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.11.0
 vulndb=https://vuln.go.dev
 
 # modules: go.mod and go.sum list exactly the modules in use, and programs that use the library do not need

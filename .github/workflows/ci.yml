@@ -29,7 +29,7 @@ jobs:
     env:
       CI_CACHE: /var/cache/zyre-ci
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged # tests make network namespaces
     steps:
       - uses: actions/checkout@v4
@@ -37,7 +37,7 @@ jobs:
           fetch-depth: 0 # .ci/run compares with the commit of the last release
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       # Most of the cache is the standard library, other modules and tools, so it is not saved for every commit.
       - uses: actions/cache@v4
         with:
@@ -67,7 +67,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       - run: go vet ./...
       - run: go run ./cmd/zyre demo
       - run: >-

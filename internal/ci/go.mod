@@ -1,7 +1,7 @@
 // The tools of .ci/run are a separate module, so that the library does not require what they import.
 module github.com/zyremesh/go-zyre/internal/ci
 
-go 1.26.0
+go 1.27.0
 
 require golang.org/x/tools v0.54.0
 

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -162,7 +162,7 @@ func (r *rewriter) apply(e edit) {
 }
 
 // mismatch matches the decoder's error for a value whose type differs from its field's.
-var mismatch = regexp.MustCompile("cannot unmarshal !!\\w+(?: (`.*`))? into (.*)")
+var mismatch = regexp.MustCompile("cannot construct !!\\w+(?: (`.*`))? into (.*)")
 
 // plainError returns the text of the decoder's error without Go type names.
 func plainError(err error) string {
@@ -170,8 +170,11 @@ func plainError(err error) string {
 		return "it is empty"
 	}
 	texts := []string{strings.TrimPrefix(err.Error(), "yaml: ")}
-	if wrong := (*yaml.TypeError)(nil); errors.As(err, &wrong) {
-		texts = slices.Clone(wrong.Errors)
+	if wrong, ok := errors.AsType[*yaml.LoadErrors](err); ok {
+		texts = nil
+		for _, e := range wrong.Errors {
+			texts = append(texts, fmt.Sprintf("line %d: %s", e.Mark.Line, e.Message))
+		}
 	}
 	for i, text := range texts {
 		text = strings.Replace(text, "found character that cannot start any token",

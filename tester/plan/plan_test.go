@@ -80,7 +80,7 @@ func TestErrorsNameTheField(t *testing.T) {
 	for _, c := range []struct{ text, says string }{
 		{"", "it is empty"},
 		{"duraton: 10s\n", "line 1: field duraton not found"},
-		{"nodes: [", "line 1: did not find"},
+		{"nodes: [", "line 2: did not find"},
 		{"- a\n- b\n", "line 1: expected fields, such as name: cook"},
 		{"duration: 10s\nnodes: [{name: a, groups: TEA, talk: {greet: 5}}]", "line 2: `TEA`: expected a list, such as [A, B]; line 2: `5`: expected true or false"},
 		{"duration: 10s\nnodes: [{name: a, talk: {greeet: true}}]", "line 2: field greeet not found"},

@@ -65,7 +65,7 @@ func inRepository(t *testing.T) string {
 	}
 	t.Chdir(t.TempDir())
 	err := os.CopyFS(".", fstest.MapFS{
-		"go.mod":               {Data: []byte("module " + module + "\ngo 1.26\n")},
+		"go.mod":               {Data: []byte("module " + module + "\ngo 1.27\n")},
 		"a/quick_test.go":      {Data: []byte(quickTests)},
 		"a/suite_test.go":      tagged("long", "TestSuite"),
 		"a/peers_test.go":      tagged("interop", "TestPeers"),

@@ -16,7 +16,7 @@ func TestErrorsAreFoundOnlyForTheirPlatform(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = os.CopyFS(dir, fstest.MapFS{
-		"go.mod":           {Data: []byte("module example.com/m\ngo 1.26\n")},
+		"go.mod":           {Data: []byte("module example.com/m\ngo 1.27\n")},
 		"a.go":             {Data: []byte("package m\nfunc size() int { return 1 << 40 }\n")},
 		"a_windows.go":     {Data: []byte("package m\nimport \"syscall\"\nfunc stop() { syscall.Kill(1, 9) }\n")},
 		"a_darwin_test.go": {Data: []byte("package m\nvar text string = size()\n")},
@@ -46,9 +46,9 @@ func TestADependencyWithoutFilesForThePlatformIsAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = os.CopyFS(dir, fstest.MapFS{
-		"m/go.mod":       {Data: []byte("module example.com/m\ngo 1.26\nrequire example.com/dep v0.0.0\nreplace example.com/dep => ../dep\n")},
+		"m/go.mod":       {Data: []byte("module example.com/m\ngo 1.27\nrequire example.com/dep v0.0.0\nreplace example.com/dep => ../dep\n")},
 		"m/a.go":         {Data: []byte("package m\nimport _ \"example.com/dep\"\n")},
-		"dep/go.mod":     {Data: []byte("module example.com/dep\ngo 1.26\n")},
+		"dep/go.mod":     {Data: []byte("module example.com/dep\ngo 1.27\n")},
 		"dep/a_linux.go": {Data: []byte("package dep\n")},
 	})
 	if err != nil {

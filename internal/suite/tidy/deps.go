@@ -12,7 +12,6 @@ const module = "github.com/zyremesh/go-zyre"
 // or indirectly, only on these modules.
 var zyreModules = []string{
 	module,
-	"github.com/google/uuid",
 	"github.com/go-zeromq/zmq4",
 	"golang.org/x/crypto",
 	"golang.org/x/net",

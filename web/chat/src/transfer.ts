@@ -122,7 +122,7 @@ export class Transfer {
   private async work(queue: Iterable<[number, Picked]>) {
     const { signal } = this.attempt;
     for (const [index, { path, file }] of queue) {
-      for (let offset = this.sent[index] ?? 0; offset < file.size; ) {
+      for (let offset = this.sent[index] ?? 0; offset < file.size;) {
         const start = offset;
         const body = file.slice(start, Math.min(start + this.requestSize, file.size));
         const onProgress = (bytes: number) => {

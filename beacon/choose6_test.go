@@ -77,12 +77,12 @@ func TestServesChosenAddressesWithoutBeacons(t *testing.T) {
 			rows = append(rows, &addrState{decision: d})
 		}
 		b := &Beacon{addrs: rows}
-		for _, a := range strings.Fields(tt.served) {
+		for a := range strings.FieldsSeq(tt.served) {
 			if !b.Serves(netip.MustParseAddr(a)) {
 				t.Errorf("%q does not serve %s", tt.selector, a)
 			}
 		}
-		for _, a := range strings.Fields(tt.refused) {
+		for a := range strings.FieldsSeq(tt.refused) {
 			if b.Serves(netip.MustParseAddr(a)) {
 				t.Errorf("%q serves %s", tt.selector, a)
 			}
@@ -137,8 +137,8 @@ func TestOwnAddressesAreThoseOfChosenInterfaces(t *testing.T) {
 
 // A new IPv6 address can't be used for a moment. That is not logged.
 func TestFailuresOfANewAddressAreNotLogged(t *testing.T) {
-	r := &addrState{decision: decision{Path: Path{Prefix: netip.MustParsePrefix("fe80::5/64")}}}
-	v4 := &addrState{decision: decision{Path: Path{Prefix: netip.MustParsePrefix("10.0.0.5/24")}}}
+	r := &addrState{Path: Path{Prefix: netip.MustParsePrefix("fe80::5/64")}}
+	v4 := &addrState{Path: Path{Prefix: netip.MustParsePrefix("10.0.0.5/24")}}
 	began := time.Unix(1000, 0)
 	for _, tt := range []struct {
 		after time.Duration

@@ -47,7 +47,7 @@ type systemInterface struct {
 func systemInterfaces() (all []systemInterface) {
 	list, _ := netif.List() // after an error, use the default choice
 	for _, i := range list {
-		s := systemInterface{Interface: net.Interface{Name: i.Name, Index: i.Index, Flags: i.Flags}}
+		s := systemInterface{Name: i.Name, Index: i.Index, Flags: i.Flags}
 		for _, p := range i.Addrs {
 			if p.Addr().Is4() {
 				s.ipv4++

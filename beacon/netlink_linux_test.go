@@ -25,7 +25,7 @@ func TestWithoutNetlink(t *testing.T) {
 	cmd := exec.CommandContext(ctx, os.Args[0])
 	cmd.Env = append(os.Environ(), fmt.Sprint(withoutNetlinkVariable, "=", freePort(t)))
 	out, err := cmd.CombinedOutput()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && exit.ExitCode() == exitNoFilter {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitNoFilter {
 		t.Skipf("this system lets no process restrict itself: %s", out)
 	}
 	if errors.Is(err, unix.ENOEXEC) {

@@ -87,8 +87,7 @@ func TestSelectorErrorsExplainTheSyntax(t *testing.T) {
 		{strings.Repeat("e,", maxSelectorTerms) + "e", "over 128 terms"},
 	} {
 		_, err := ParseSelector(tt.selector)
-		var se *SelectorError
-		if !errors.As(err, &se) {
+		if _, ok := errors.AsType[*SelectorError](err); !ok {
 			t.Errorf("ParseSelector(%.20q) = %v, want a *SelectorError", tt.selector, err)
 			continue
 		}

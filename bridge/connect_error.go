@@ -46,7 +46,7 @@ func withoutAddress(err error) error {
 		return err
 	}
 	cause := dial.Err
-	if lookup := (*net.DNSError)(nil); errors.As(err, &lookup) {
+	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
 		hidden := *lookup
 		hidden.Name = "of its name"
 		cause = &hidden

@@ -3,6 +3,7 @@ package filemq
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -226,10 +227,8 @@ func (c *driver) note(n *engine.Note) {
 // queue queues a message on a connection. The caller must hold mu.
 func (c *driver) queue(conn *link.Conn, frame []byte) {
 	conn.Queue(frame, nil)
-	for _, waiting := range c.flush {
-		if waiting == conn {
-			return
-		}
+	if slices.Contains(c.flush, conn) {
+		return
 	}
 	c.flush = append(c.flush, conn)
 }

@@ -349,10 +349,8 @@ func (p *prepare) run() {
 
 func (k *inboxWriter) anyActive(serials []uint64) bool {
 	for _, c := range k.commits {
-		for _, serial := range serials {
-			if c.serial == serial {
-				return true
-			}
+		if slices.Contains(serials, c.serial) {
+			return true
 		}
 	}
 	return false

@@ -227,7 +227,7 @@ func curveSessions(t testing.TB) (client, server *curve.Session) {
 type fakeMechanism struct{ nullMechanism }
 
 func (fakeMechanism) session(cfg *Config, _ netip.AddrPort) session {
-	return &backwardsSession{nullSession: nullSession{cfg: cfg}}
+	return &backwardsSession{cfg: cfg}
 }
 
 type backwardsSession struct {

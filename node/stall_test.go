@@ -109,8 +109,8 @@ func timesOf(t reflect.Type) (names []string) {
 				return
 			}
 			seen[t] = true
-			for i := range t.NumField() {
-				if f := t.Field(i); f.Type == reflect.TypeFor[mono.Time]() {
+			for f := range t.Fields() {
+				if f.Type == reflect.TypeFor[mono.Time]() {
 					names = append(names, t.Name()+"."+f.Name)
 				} else {
 					walk(f.Type)

@@ -45,7 +45,7 @@ func Security(dir string) (*zyre.Security, error) {
 		return nil, err
 	}
 	security := &zyre.Security{Cert: cert}
-	hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return &exchanger{store: store{dir: memberDir}} }
+	hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return &exchanger{dir: memberDir} }
 	return security, nil
 }
 

@@ -51,8 +51,7 @@ func compareContexts(t *testing.T, steps string, hasDeadline bool) {
 			got.end(cmp.Or(want.Err(), context.Canceled)) // as execution.end does after the deadline
 			cancel()
 		case 'd':
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 		}
 	}
 	if got.Err() != want.Err() {

@@ -63,8 +63,7 @@ func TestTheFileIsFlushed(t *testing.T) {
 		m := s.keep(s.host("ann", 0))
 		disk := injectDiskFault(m, &faulty{})
 		s.set(m, "key", "value")
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if n := disk.flushes.Load(); n != 1 {
 			s.Errorf("%d flushes within a second of a write", n)
 		}

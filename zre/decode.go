@@ -46,7 +46,7 @@ func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 	}
 	m.Kind = kind
 	m.Seq = binary.BigEndian.Uint16(head[4:])
-	c := cursor{Cursor: framing.Cursor{Rest: head[headBytes:]}}
+	c := cursor{Rest: head[headBytes:]}
 	switch kind {
 	case KindHello:
 		m.Hello = d.hello(&c, m)
@@ -124,7 +124,7 @@ func (d *Decoder) Data(head []byte, frames, size int) (kind Kind, seq uint16, gr
 	case KindWhisper:
 		return kind, seq, ""
 	case KindShout:
-		c := cursor{Cursor: framing.Cursor{Rest: head[headBytes:]}}
+		c := cursor{Rest: head[headBytes:]}
 		if group = d.group(&c); c.Err == nil {
 			return kind, seq, group
 		}

@@ -3,8 +3,6 @@ package zre
 import (
 	"encoding/binary"
 	"fmt"
-
-	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // AppendHeaders appends h as a packed hash: the headers of HELLO, and frame 4 of the C API's ENTER
@@ -21,7 +19,7 @@ func AppendHeaders(dst []byte, h Headers) []byte {
 // ParseHeaders reads a packed hash and returns the remaining bytes. Pairs keep their order, and
 // names may repeat. An error matches ErrMalformed.
 func ParseHeaders(b []byte, limits Limits) (h Headers, rest []byte, err error) {
-	c := cursor{Cursor: framing.Cursor{Rest: b}}
+	c := cursor{Rest: b}
 	h = c.headers(limits.WithDefaults())
 	if c.Err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrMalformed, c.Err)

@@ -3,6 +3,7 @@ package zrelog
 import (
 	"errors"
 	"log/slog"
+	"maps"
 	"reflect"
 	"strings"
 	"testing"
@@ -29,9 +30,7 @@ func asLine(r *Record) map[string]any {
 	if r.Time != 0 {
 		m[slog.TimeKey] = r.When()
 	}
-	for key, v := range r.Attrs {
-		m[key] = v
-	}
+	maps.Copy(m, r.Attrs)
 	return m
 }
 

@@ -48,7 +48,7 @@ func (d *Decoder) record(frame []byte, r *Record) error {
 	r.Seq = binary.BigEndian.Uint64(frame[seqAt:])
 	r.Replayed = frame[flagsAt]&flagReplayed != 0
 	r.Filing = Filing(frame[flagsAt] & flagsFiling >> filingShift)
-	c := cursor{Cursor: framing.Cursor{Rest: frame[recordBytes:]}, values: 2*MaxValues + 2*maxFields, names: d.names[:]}
+	c := cursor{Rest: frame[recordBytes:], values: 2*MaxValues + 2*maxFields, names: d.names[:]}
 	c.record(r)
 	switch {
 	case c.Err != nil:

@@ -1,6 +1,7 @@
 package zrelog
 
 import (
+	"maps"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
@@ -58,9 +59,7 @@ func (r *Reporter) quietPeers() map[zre.ID]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	peers := make(map[zre.ID]string, len(r.quiet))
-	for id, name := range r.quiet {
-		peers[id] = name
-	}
+	maps.Copy(peers, r.quiet)
 	return peers
 }
 

@@ -149,7 +149,7 @@ func (r *Report) has(code string) bool {
 // The rules cannot name the errors of this package, so the evidence must classify them.
 func TestEvidenceClassifiesLocalRefusals(t *testing.T) {
 	for cause, advice := range map[error]string{errUnlisted: "keyring allow", errRestricted: "--interface"} {
-		failed := PeerReport{State: diagnosis.StateUnreachable, DialReport: DialReport{Error: cause.Error()}}
+		failed := PeerReport{State: diagnosis.StateUnreachable, Error: cause.Error()}
 		r := Report{Beacon: BeaconReport{Port: -1}, Peers: []PeerReport{failed}}
 		known := []node.Known{{Attempt: node.Attempt{Err: fmt.Errorf("dial: %w", cause)}}}
 		first := findings(new(Node).evidence(&r, known, nil))[0]

@@ -208,7 +208,7 @@ func TestReceiversThatRead(t *testing.T) {
 	senders.Go(func() { say(bob, 1) })
 	senders.Go(func() { say(carol, 20) })
 	seen := map[ID]map[uint64]bool{bob.ID(): {}, carol.ID(): {}}
-	for n := 0; n < count+count/20; n++ {
+	for n := range count + count/20 {
 		select {
 		case ev := <-got:
 			seen[ev.Peer][binary.BigEndian.Uint64(ev.Frames[0])] = true

@@ -27,7 +27,7 @@ func (h *lackingHost) broadcast(cfg beacon.Config, handler beacon.Handler) (_ br
 }
 
 func (h *lackingHost) Report() beacon.Report {
-	eth0 := beacon.AddressReport{Path: beacon.Path{Name: "eth0"}}
+	eth0 := beacon.AddressReport{Name: "eth0"}
 	r := beacon.Report{Addresses: []beacon.AddressReport{eth0, eth0}}
 	if time.Now().Before(h.until) {
 		r.Unmatched = []string{h.term}

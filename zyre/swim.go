@@ -187,7 +187,7 @@ func (n *Node) openSwim(s *settings) error {
 
 // swimSelf returns what SWIM should announce now. The caller must hold mu.
 func (n *Node) swimSelf() SwimSelf {
-	self := SwimSelf{SwimMember: SwimMember{ID: n.id, Cluster: n.cluster}, Alone: n.selective}
+	self := SwimSelf{ID: n.id, Cluster: n.cluster, Alone: n.selective}
 	if n.auth != nil {
 		self.Key = n.auth.cert.String()
 	}

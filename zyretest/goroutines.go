@@ -2,29 +2,21 @@ package zyretest
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 )
 
-// hostLabel is the profiler label with the name of a host. Goroutines inherit their labels.
+// hostLabel is the profiler label with the name of a host. Goroutines inherit their labels, and the runtime
+// prints them in stack traces, so even a fatal panic shows its host and seed.
 const hostLabel = "host"
 
-// showLabels makes the runtime print labels in stack traces, so that even a fatal panic shows its host
-// and seed.
-var showLabels = sync.OnceFunc(func() {
-	setting := strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ",")
-	_ = os.Setenv("GODEBUG", setting) // fails only for an invalid name
-})
-
-// The parts of a line such as: goroutine 7 [select (durable), synctest bubble 1 labels:{"host": "a"}]:
+// The parts of a line such as: goroutine 7 [select (durable), synctest bubble 1] {host: a}:
 var (
 	statePattern  = regexp.MustCompile(`\[([^,\]]+)`)
 	bubblePattern = regexp.MustCompile(`synctest bubble (\d+)`)
-	hostPattern   = regexp.MustCompile(`\b` + hostLabel + `"?: ("(?:[^"\\]|\\.)*"|[^,}]+)`)
+	hostPattern   = regexp.MustCompile(`\b` + hostLabel + `: ("(?:[^"\\]|\\.)*"|[^,}]+)`)
 )
 
 // goroutine is the parsed stack trace of one goroutine.

@@ -39,7 +39,6 @@ func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 	if virtual.Active() {
 		t.Fatal("zyretest: Simulate within a simulation: add hosts to its LAN instead")
 	}
-	showLabels()
 	l := &LAN{
 		seed:     seed,
 		dir:      t.TempDir(),
@@ -108,8 +107,7 @@ func (l *LAN) stopAll() {
 
 // checkLeaks fails the test if any goroutines remain after a grace period.
 func (l *LAN) checkLeaks() {
-	time.Sleep(stopTimeout)
-	synctest.Wait()
+	synctest.Sleep(stopTimeout)
 	var left []goroutine
 	for _, g := range l.watchdog.goroutines() {
 		if !strings.Contains(g.stack, "zyretest.(*LAN).checkLeaks") {

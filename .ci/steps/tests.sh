@@ -106,9 +106,7 @@ step_race_apps() {
 	mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -E "$applications")
 	compile_for_races "${packages[@]}"
 	test_for_races -skip '^TestADayInTheOffice$' "${packages[@]}"
-	# Long simulations get one thread. With two, the detector itself can crash in Go 1.26, where all
-	# threads that run the timers of a simulation share one of its contexts.
-	test_for_races -cpu 1 -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/talk
+	test_for_races -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/talk
 	test_for_races -run 'TestOneSeedIsOneRun$' ./tester
 }
 

@@ -45,7 +45,7 @@ func missing(then, now []string) []string {
 			gone = append(gone, name)
 			continue
 		}
-		for _, f := range strings.Fields(rest) {
+		for f := range strings.FieldsSeq(rest) {
 			if !slices.Contains(flags[name], f) {
 				gone = append(gone, name+" "+f)
 			}

@@ -33,7 +33,7 @@ type leafTask struct {
 // device's program.
 func leafTasks() map[string]leafTask {
 	program := func(method, params, peer, proof string) leafTask {
-		return leafTask{sendingCommand: sendingCommand{command: "pipe --box DIR/box.db", stdin: request(method, params), peer: peer, proof: proof}, isResident: true}
+		return leafTask{command: "pipe --box DIR/box.db", stdin: request(method, params), peer: peer, proof: proof, isResident: true}
 	}
 	tasks := map[string]leafTask{
 		"program message": program("publish", `"topic":"news","text":"hello"`, "sub news", "hello"),
@@ -273,7 +273,7 @@ func TestALeafWaitsForARecipientThatDoesNotAnswerRequests(t *testing.T) {
 func TestAProgramOnALeafDoesNotWaitForSubscribers(t *testing.T) {
 	unwanted := request("shout", `"group":"G","text":"x"`) + strings.Repeat(request("publish", `"topic":"other","text":"x"`), 10)
 	c := sendingCommand{command: "pipe", stdin: unwanted + request("publish", `"topic":"news","text":"hello"`), peer: "sub news", proof: "hello"}
-	s := leafScene{leafTask: leafTask{sendingCommand: c}, flags: slowFlag}
+	s := leafScene{sendingCommand: c, flags: slowFlag}
 	if took := s.play(t); took > 4*time.Second {
 		t.Errorf("took %v", took)
 	}

@@ -36,8 +36,7 @@ func TestJobsSurviveChaos(t *testing.T) {
 			return err
 		})
 		lan.Chaos(5*time.Minute, zyretest.AllFaults, workers...)
-		time.Sleep(5 * time.Minute)
-		synctest.Wait()
+		synctest.Sleep(5 * time.Minute)
 
 		results := map[string]int{}
 		for line := range strings.Lines(out.String()) {

@@ -239,7 +239,7 @@ func (l *scanner) digestAndAnnounce(ctx context.Context, next, r *record) error 
 	}
 	is := next.entry
 	is.Size = next.at.stamp.size
-	now := &readingFile{record: record{entry: is, at: next.at}}
+	now := &readingFile{entry: is, at: next.at}
 	if fewCPUs && is.Size >= minSharedRead {
 		now.shared = newSharedRead(is.Size)
 	}

@@ -60,7 +60,7 @@ func OfKeyring(list []curve.Listed) *Policy {
 	p := &Policy{members: make(map[curve.Key]*member, len(list)), names: map[string][]owner{}}
 	for _, l := range list {
 		if m := p.members[l.Key]; m == nil || m.Name == "" {
-			p.members[l.Key] = &member{Member: Member{Key: l.Key, Name: l.Name}}
+			p.members[l.Key] = &member{Key: l.Key, Name: l.Name}
 		}
 		if word := Fold(l.Name); word != "" {
 			p.names[word] = append(p.names[word], owner{l.Key, l.Name})

@@ -30,7 +30,7 @@ func TestAllowsTopic(t *testing.T) {
 		}
 		p := OfRoster([]Member{member}, nil, rules)
 		for want, topics := range map[bool]string{true: c.allowed, false: c.denied} {
-			for _, topic := range strings.Fields(topics) {
+			for topic := range strings.FieldsSeq(topics) {
 				if p.AllowsTopic(member.Key, topic) != want || p.AllowsTopic(curve.Key{2}, topic) {
 					t.Errorf("%q, topic %s: want %v for the member, and false for a stranger", rule, topic, want)
 				}

@@ -36,13 +36,13 @@ func causeFindings() []findingCase {
 	const full = "peer ignored: Limits.Peers is reached"
 	return []findingCase{
 		{findStatic, Warning, func(r *Evidence) {
-			r.Static = []Static{{Endpoint: "tcp://10.0.0.3:1", OfName: "mesh.example", Dial: Dial{Error: "refused"}}}
+			r.Static = []Static{{Endpoint: "tcp://10.0.0.3:1", OfName: "mesh.example", Error: "refused"}}
 		}, []string{"10.0.0.3", "mesh.example"}},
 		{findLeafAlone, Warning, func(r *Evidence) {
 			makeAlone(r)
 			r.Leaf = true
 		}, []string{"without --leaf", "5670"}},
-		{findStatic, Problem, func(r *Evidence) { r.Static = []Static{{Dial: Dial{Error: leaves.StaticIsLeaf}}} }, []string{"remove --leaf"}},
+		{findStatic, Problem, func(r *Evidence) { r.Static = []Static{{Error: leaves.StaticIsLeaf}} }, []string{"remove --leaf"}},
 		{NoCarrier, Remark, addUnplugged, []string{"eth1"}},
 		{NoCarrier, Problem, func(r *Evidence) {
 			addUnplugged(r)

@@ -30,7 +30,7 @@ func TestOnlyMacOSBlamesTheLocalNetworkPermission(t *testing.T) {
 		"routed peer":   {func(r *Evidence) { addPeer(r, "tcp://10.2.0.2:5000", failure) }, ""},
 		"loopback peer": {func(r *Evidence) { addPeer(r, "tcp://127.0.0.1:5000", failure) }, ""},
 		"other error":   {func(r *Evidence) { addPeer(r, "tcp://10.0.0.2:5000", "i/o timeout") }, ""},
-		"static peer":   {func(r *Evidence) { r.Static = []Static{{Dial: Dial{Error: failure}}} }, findStatic},
+		"static peer":   {func(r *Evidence) { r.Static = []Static{{Error: failure}} }, findStatic},
 		"hub":           {func(r *Evidence) { r.Hubs = []Hub{{Error: failure}} }, findHub},
 		"seed":          {func(r *Evidence) { r.Swim = &Swim{Seeds: []Seed{{Error: failure}}} }, findSeed},
 	} {

@@ -157,8 +157,8 @@ func (p *Peer) address() (host, port string) {
 	// Prefer other addresses to link-local ones, which are less useful to readers.
 	best := slices.IndexFunc(all, func(a string) bool { return !strings.Contains(a, "[fe80:") })
 	at := strings.TrimPrefix(all[max(best, 0)], "tcp://")
-	if i := strings.LastIndexByte(at, ':'); i >= 0 {
-		return strings.Trim(at[:i], "[]"), at[i+1:]
+	if host, port, ok := strings.CutLast(at, ":"); ok {
+		return strings.Trim(host, "[]"), port
 	}
 	return unknownHost, unknownPort
 }

@@ -74,7 +74,7 @@ func InFile(path string, err error) error {
 		return err
 	}
 	// The error of an os.Root has only the end of the path.
-	if failed := (*fs.PathError)(nil); errors.As(err, &failed) && strings.HasSuffix(path, failed.Path) {
+	if failed, ok := errors.AsType[*fs.PathError](err); ok && strings.HasSuffix(path, failed.Path) {
 		return errtext.New(strings.Replace(err.Error(), failed.Op+" "+failed.Path, path, 1), err)
 	}
 	return fmt.Errorf("%s: %w", path, err)

@@ -215,7 +215,7 @@ func createTemp(dir, path string, perm fs.FileMode) (*os.File, error) {
 
 // withPath replaces the temporary file's name in an error with path, which the user knows.
 func withPath(err error, temp, path string) error {
-	if failed := (*fs.PathError)(nil); errors.As(err, &failed) && failed.Path == temp {
+	if failed, ok := errors.AsType[*fs.PathError](err); ok && failed.Path == temp {
 		failed.Path = path
 	}
 	return err

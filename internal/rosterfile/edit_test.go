@@ -98,9 +98,9 @@ func TestBadRulesChangeNothing(t *testing.T) {
 }
 
 func TestTheHigherHashWinsBetweenEqualSerials(t *testing.T) {
-	low := &Roster{Content: Content{Serial: 2}, Hash: [32]byte{1}}
-	high := &Roster{Content: Content{Serial: 2}, Hash: [32]byte{2}}
-	older := &Roster{Content: Content{Serial: 1}, Hash: [32]byte{3}}
+	low := &Roster{Serial: 2, Hash: [32]byte{1}}
+	high := &Roster{Serial: 2, Hash: [32]byte{2}}
+	older := &Roster{Serial: 1, Hash: [32]byte{3}}
 	if !high.Supersedes(low) || low.Supersedes(high) || low.Supersedes(low) || older.Supersedes(low) {
 		t.Error("want an order by serial, then by hash")
 	}

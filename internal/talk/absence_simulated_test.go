@@ -18,7 +18,7 @@ func (d *desk) fillQueue(to Address, n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for range n {
-		c.outbox.Begin(c.ctx, &entry{Record: record{From: c.host.address(), To: to}}).End()
+		c.outbox.Begin(c.ctx, &entry{From: c.host.address(), To: to}).End()
 	}
 }
 
@@ -42,7 +42,7 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 		check.Equal(t, "names dan", strings.HasPrefix(ann.last(Whispers).Reason, "not delivered to dan: 1000"), true)
 
 		ann.fillQueue(Address{}, outbox.MaxWaitingTotal-outbox.MaxWaiting)
-		stranger := Who{Address: Address{Guest: miaID}}
+		stranger := Who{Guest: miaID}
 		check.Equal(t, "a further offline queue is refused", ann.current().checkOutbox(ann.seat().address(), stranger, 1) != nil, true)
 		ann.whisper("bob", "still here")
 		bob.want(Whispers, "lunch", "agenda", "still here")

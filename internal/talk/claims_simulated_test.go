@@ -133,7 +133,7 @@ func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
 		carol := addDesk(t, lan, "carol", func(d *desk) { d.cfg = members.Config("carol") })
 		for member, isDelivered := range map[string]bool{"bob": false, "carol": true} {
-			e := &entry{Record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
+			e := &entry{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}
 			e.Receiver.Member = member
 			_, err := ann.current().callUntilAnswered(outbox.New().Begin(t.Context(), e), e, time.Minute)
 			check.Equal(t, e.Text+" is delivered", err == nil, isDelivered)

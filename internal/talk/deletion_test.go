@@ -88,10 +88,10 @@ func TestDeletingACopyKeepsTheOtherAttachment(t *testing.T) {
 
 func TestMalformedPartiesAreRejected(t *testing.T) {
 	f := newFixture(t)
-	bob := participant{Address: Address{Node: bobID}}
+	bob := participant{Node: bobID}
 	ann := participant{Address: f.host.address()}
-	carol := participant{Address: Address{Node: carolID}}
-	mia := participant{Address: Address{Node: carolID, Guest: miaID}}
+	carol := participant{Node: carolID}
+	mia := participant{Node: carolID, Guest: miaID}
 	otherKey := bob
 	otherKey.Key[0] = 1
 	for _, with := range [][]participant{{bob, ann}, {ann, bob, carol}, {bob, ann, ann}, {ann, carol, mia}, {bob, carol, mia}, {otherKey, ann, carol}} {

@@ -83,7 +83,7 @@ type download struct {
 }
 
 func newDownload(m Message) *download {
-	return &download{Download: attachments.Download{File: m.File, Sender: m.From.Node, IsWhispered: m.Room == Whispers}, message: m}
+	return &download{File: m.File, Sender: m.From.Node, IsWhispered: m.Room == Whispers, message: m}
 }
 
 // ensureStored downloads an attachment into the store unless it is there, and returns its path.

@@ -59,7 +59,7 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		c := ann.current()
 		c.mu.Lock()
 		for range outbox.MaxWaiting - 1 {
-			c.outbox.Begin(c.ctx, &entry{Record: record{From: c.host.address(), To: bob.seat().address()}}).End()
+			c.outbox.Begin(c.ctx, &entry{From: c.host.address(), To: bob.seat().address()}).End()
 		}
 		c.mu.Unlock()
 		to, err := ann.seat().Find("bob")

@@ -32,11 +32,11 @@ func TestOnlyItsSignatureMakesAFetchedMessageOwn(t *testing.T) {
 
 func TestAContactOfAnEarlierReleaseOwnsItsID(t *testing.T) {
 	f := newFixture(t)
-	f.people.Restore([]*people.Contact{{Who: Who{Address: Address{Node: bobID}, Name: "bob"}, Key: curve.Key{1}}})
+	f.people.Restore([]*people.Contact{{Node: bobID, Name: "bob", Key: curve.Key{1}}})
 	f.people.RestoreOwners(nil)
 	bob := check.Must(f.host.Find(bobID.String()))[0]
 	check.Equal(t, "the ID", bob.PersonID(), bobID.String())
-	whisper := &entry{Record: record{To: bob.Address}, Outgoing: true, Receiver: bob.Who}
+	whisper := &entry{To: bob.Address, Outgoing: true, Receiver: bob.Who}
 	for key, want := range map[curve.Key]bool{{1}: true, {2}: false} {
 		check.Equal(t, "may fetch a whispered file", f.wasSentTo(whisper, &peer{Peer: &people.Peer{ID: bobID, Key: key}}), want)
 	}

@@ -44,7 +44,7 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID})
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
 	check.Equal(t, "alone again", tags(), "")
-	check.Equal(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
+	check.Equal(t, "namesake of the host", f.forDisplay(Who{Node: bobID, Name: "ann"}).Tag, "B00000")
 }
 
 func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {

@@ -16,7 +16,7 @@ func (f *fixture) receiveInParty(carolKey curve.Key) File {
 	r.File = File{Name: "plan", Size: 1, SHA256: miaID + tomID}
 	e := f.history.NewEntry(r, 0)
 	e.FromAuthor = true
-	e.SetParty([]participant{{Address: r.From}, {Address: r.To}, {Address: Address{Node: carolID}, Key: carolKey}})
+	e.SetParty([]participant{{Address: r.From}, {Address: r.To}, {Node: carolID, Key: carolKey}})
 	f.must(f.deliverLocally(e))
 	return r.File
 }

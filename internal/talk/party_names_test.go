@@ -25,7 +25,7 @@ func newPartyFixture(t *testing.T) (_ *fixture, carolKey curve.Key) {
 	var err error
 	f.node, err = zyre.Start(t.Context(), cfg)
 	f.must(err)
-	f.people.Restore([]*people.Contact{{Who: Who{Address: Address{Node: bobID}, Name: "bob"}}})
+	f.people.Restore([]*people.Contact{{Node: bobID, Name: "bob"}})
 	f.admit(miaID, "Mia")
 	owners, _ := f.node.Owners("carol")
 	return f, owners[0].Key
@@ -61,14 +61,14 @@ func (f *fixture) wantNoParty(names, reason string) {
 func TestAMembersNameMeansOnlyItsKeyInAReply(t *testing.T) {
 	t.Parallel()
 	f, carolKey := newPartyFixture(t)
-	f.receiveWith(participant{Address: Address{Node: bobID, Guest: tomID}, Name: "carol"})
-	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd0}}, Name: "carol", Key: curve.Key{1}})
-	f.receiveWith(participant{Address: Address{Node: carolID, Guest: tomID}, Name: "carol", Key: carolKey})
+	f.receiveWith(participant{Node: bobID, Guest: tomID, Name: "carol"})
+	f.receiveWith(participant{Node: zyre.ID{0xd0}, Name: "carol", Key: curve.Key{1}})
+	f.receiveWith(participant{Node: carolID, Guest: tomID, Name: "carol", Key: carolKey})
 	f.wantNoParty("bob,carol", `the member "carol" is not online`)
 	f.wantNoParty("bob,CAROL", "is not online")
 
-	f.receiveWith(participant{Address: Address{Node: carolID}, Name: "laptop", Key: carolKey})
-	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd1}}, Name: "carol", Key: curve.Key{2}})
+	f.receiveWith(participant{Node: carolID, Name: "laptop", Key: carolKey})
+	f.receiveWith(participant{Node: zyre.ID{0xd1}, Name: "carol", Key: curve.Key{2}})
 	f.wantParty("bob,carol,ann", Address{Node: carolID})
 }
 
@@ -77,10 +77,10 @@ func TestAnAmbiguousNameMeansNobodyInAReply(t *testing.T) {
 	zoe := Address{Node: zyre.ID{0xd0}}
 	f.receiveWith(participant{Address: zoe, Name: "zoe"})
 	f.wantParty("bob,Zoe", zoe)
-	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd1}}, Name: "zoe"})
+	f.receiveWith(participant{Node: zyre.ID{0xd1}, Name: "zoe"})
 	f.wantNoParty("bob,zoe", "match 2 conversations")
 
-	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd2}}, Name: zoe.ID()})
+	f.receiveWith(participant{Node: zyre.ID{0xd2}, Name: zoe.ID()})
 	f.admit(strings.Repeat("e", model.GuestDigits), zoe.ID())
 	f.wantParty("bob,"+zoe.ID(), zoe)
 
@@ -90,6 +90,6 @@ func TestAnAmbiguousNameMeansNobodyInAReply(t *testing.T) {
 		_, stop := guest.Watch()
 		defer stop()
 	}
-	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd3}}, Name: "aaaa"})
+	f.receiveWith(participant{Node: zyre.ID{0xd3}, Name: "aaaa"})
 	f.wantNoParty("bob,aaaa", "matches 2 peers")
 }

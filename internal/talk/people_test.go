@@ -49,7 +49,7 @@ func TestFind(t *testing.T) {
 func TestAMembersNameMeansOnlyItsKeys(t *testing.T) {
 	key := curve.Key{1}
 	person := func(id byte, guest, command string, key curve.Key) Person {
-		return Person{Who: Who{Address: Address{Node: zyre.ID{id}, Guest: guest}, Name: "bob"}, Here: true, Command: command, key: key}
+		return Person{Node: zyre.ID{id}, Guest: guest, Name: "bob", Here: true, Command: command, key: key}
 	}
 	receivers := []Person{person(1, "", "", key), person(2, "", "ping", key)}
 	others := []Person{person(1, miaID, "", key), person(3, "", "shout", key), person(4, "", "", curve.Key{2})}
@@ -82,7 +82,7 @@ func TestDoubtfulNames(t *testing.T) {
 	f.people.NoteMember("bob")
 	check.Equal(t, "claimed", f.forDisplay(Who{Name: "bob"}).String(), "~bob")
 	check.Equal(t, "authenticated", f.forDisplay(Who{Name: "Bob", Member: "bob"}).Doubtful, false)
-	guest := Who{Address: Address{Guest: miaID}, Name: "bob", Member: "bob"}
+	guest := Who{Guest: miaID, Name: "bob", Member: "bob"}
 	check.Equal(t, "guest with the host's name", f.forDisplay(guest).String(), "~bob (guest of ✓bob)")
 }
 

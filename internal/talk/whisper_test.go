@@ -134,15 +134,15 @@ func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
 
 func TestAWhisperNeverGoesToAnotherKey(t *testing.T) {
 	f := newFixture(t)
-	f.people.Restore([]*people.Contact{{Who: Who{Address: Address{Node: bobID}, Name: "bob", Member: "carol"}}})
-	to := Who{Address: Address{Node: bobID}, Member: "bob"}
+	f.people.Restore([]*people.Contact{{Node: bobID, Name: "bob", Member: "carol"}})
+	to := Who{Node: bobID, Member: "bob"}
 	_, rawErr := f.WhisperRaw(t.Context(), to, "\xff")
 	for _, err := range []error{rawErr, f.host.Whisper(t.Context(), to, "secret"), f.host.AttachFor(t.Context(), to, "a", strings.NewReader(""))} {
 		if err == nil || !strings.Contains(err.Error(), "another key") {
 			t.Errorf("got %v", err)
 		}
 	}
-	if f.host.Whisper(t.Context(), Who{Address: Address{Node: carolID}}, "secret") == nil {
+	if f.host.Whisper(t.Context(), Who{Node: carolID}, "secret") == nil {
 		t.Error("a whisper to a stranger was accepted")
 	}
 	f.want(Whispers)
@@ -153,7 +153,7 @@ func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 	bob := f.enter(bobID, "bob", version, flagPersistent).Who()
 	mia := f.admit(miaID, "Mia")
 	for range 999 {
-		f.outbox.Begin(f.ctx, &entry{Record: record{From: mia.address(), To: bob.Address}}).End()
+		f.outbox.Begin(f.ctx, &entry{From: mia.address(), To: bob.Address}).End()
 	}
 	f.must(mia.Whisper(t.Context(), bob, "last"))
 	if err := mia.Whisper(t.Context(), bob, "one more"); err == nil || !strings.Contains(err.Error(), "1000 of your whispers") {
@@ -177,7 +177,7 @@ func TestWhispersFailOnlyWhenTheirReceiverCannotReturn(t *testing.T) {
 		f.enter(bobID, "bob", version, tt.flag)
 		deliveries := map[zyre.ID]*outbox.Delivery{}
 		for _, id := range []zyre.ID{bobID, carolID} {
-			deliveries[id] = f.outbox.Begin(f.ctx, &entry{Record: record{To: Address{Node: id}}})
+			deliveries[id] = f.outbox.Begin(f.ctx, &entry{To: Address{Node: id}})
 		}
 		f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID, Reason: tt.reason})
 		failed := map[zyre.ID]bool{}
@@ -205,7 +205,7 @@ func TestImplausibleTimesAreReplaced(t *testing.T) {
 		{Whispers, -DefaultKeep + time.Millisecond, true},
 		{Whispers, -DefaultKeep, false},
 	} {
-		e := entry{Record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
+		e := entry{Room: tt.room, Time: now.Add(tt.offset).UnixMilli(), LocalTime: now.UnixMilli()}
 		check.Equal(t, fmt.Sprint(tt), !e.ShownTime().Equal(now), tt.isShown)
 	}
 }

@@ -163,7 +163,7 @@ func (e *Engine) answerRequests(now mono.Time) (hasCompleted bool) {
 func (e *Engine) continueAnswer(now mono.Time, p *peer, limit int) (steps int) {
 	r := &p.requests
 	if r.answer == nil {
-		r.answer = &answer{search: search{filters: r.pending.list}, upTo: r.latest}
+		r.answer = &answer{filters: r.pending.list, upTo: r.latest}
 		r.pending = filterSet{}
 	}
 	before := r.answer.stepsTaken()

@@ -30,12 +30,12 @@ func TestMatchExamples(t *testing.T) {
 	} {
 		var tree Tree
 		tree.Add(filter, filter)
-		for _, topic := range strings.Fields(c.match) {
+		for topic := range strings.FieldsSeq(c.match) {
 			if got := tree.Match(nil, topic); len(got) != 1 {
 				t.Errorf("%s matches %s %d times, want once", filter, topic, len(got))
 			}
 		}
-		for _, topic := range strings.Fields(c.others) {
+		for topic := range strings.FieldsSeq(c.others) {
 			if len(tree.Match(nil, topic)) > 0 {
 				t.Errorf("%s matches %s", filter, topic)
 			}

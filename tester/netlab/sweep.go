@@ -94,7 +94,7 @@ func Sweep(ctx context.Context) error {
 func removeNamespace(ctx context.Context, name string) error {
 	pids, err := pipe(ctx, "", "ip", "netns", "pids", name)
 	if err == nil {
-		for _, field := range strings.Fields(pids) {
+		for field := range strings.FieldsSeq(pids) {
 			if pid, err := strconv.Atoi(field); err == nil && pid != os.Getpid() {
 				_ = kill(pid) // it may have exited already
 			}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"sync"
 	"time"
 
@@ -70,9 +71,7 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 
 func withHeaders(h map[string]string, pairs ...string) map[string]string {
 	all := map[string]string{}
-	for k, v := range h {
-		all[k] = v
-	}
+	maps.Copy(all, h)
 	for i := 0; i < len(pairs); i += 2 {
 		all[pairs[i]] = pairs[i+1]
 	}

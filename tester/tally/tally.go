@@ -4,6 +4,7 @@
 package tally
 
 import (
+	"maps"
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -84,9 +85,7 @@ type node struct {
 func (t *Tally) Figures() Figures {
 	f := t.figures
 	f.Reasons = map[string]int{}
-	for reason, n := range t.figures.Reasons {
-		f.Reasons[reason] = n
-	}
+	maps.Copy(f.Reasons, t.figures.Reasons)
 	f.Discovery = t.discovery.times()
 	f.Parting = t.gracefulExits.times()
 	f.Detection = t.detection.times()

@@ -69,7 +69,7 @@ func (s crowdedStore) Query(ctx context.Context, f store.Filter) (store.Page, er
 	if !slices.Equal(f.Events, groupEvents) || s.at.Before(f.Since) || !s.at.Before(f.Until) {
 		return s.Store.Query(ctx, f)
 	}
-	ignored := store.Entry{Record: zrelog.Record{Time: s.at.UnixNano(), Event: zrelog.Send}}
+	ignored := store.Entry{Time: s.at.UnixNano(), Event: zrelog.Send}
 	return store.Page{Entries: slices.Repeat([]store.Entry{ignored}, f.Limit), More: true}, nil
 }
 

@@ -201,7 +201,7 @@ func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) 
 			kind := kindOf(c.Node, c.Level, c.Text)
 			kinds[kind] = true
 			if !s.isShown(kind, c.At, e.Received) {
-				s.read[e.Place] = &storedChange{arrival: arrival{change: c}, place: e.Place}
+				s.read[e.Place] = &storedChange{change: c, place: e.Place}
 			}
 		}
 		if !page.More || s.isBeyondStop(page.Next()) {

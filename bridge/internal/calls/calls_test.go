@@ -131,7 +131,7 @@ func TestOnlyRecentlyHeardRemotesAreChosen(t *testing.T) {
 		remotes[0].round = 5
 		remotes[1].round = c.round
 		remotes[1].missed = c.missed
-		_, found := e.choose(&Call{Request: Request{Name: "print"}, service: e.imports[0], refusals: []string{remotes[0].direct}})
+		_, found := e.choose(&Call{Name: "print", service: e.imports[0], refusals: []string{remotes[0].direct}})
 		check.Equal(t, fmt.Sprint(c), found, c.chosen)
 	}
 }

@@ -78,7 +78,7 @@ func missingFeature(err error) string {
 // isDown reports whether err may be temporary because the server, DNS or the network is down. A
 // proxy in front of a stopped server accepts the connection and then closes it.
 func isDown(err error) bool {
-	if network := (*net.OpError)(nil); errors.As(err, &network) {
+	if network, ok := errors.AsType[*net.OpError](err); ok {
 		malformed := (*net.AddrError)(nil)
 		isAlert := network.Op == "remote error" || network.Op == "local error" // TLS alerts
 		return !isAlert && !errors.As(err, &malformed)

@@ -205,7 +205,7 @@ func (f *loginFile) read() ([]byte, error) {
 		return f.piped, nil
 	}
 	data, err := os.ReadFile(f.path)
-	if withPath := (*fs.PathError)(nil); errors.As(err, &withPath) {
+	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
 		err = withPath.Err
 	}
 	if err != nil {

@@ -38,8 +38,8 @@ func (c *Session) complete(line string) string {
 	case command == "/leave":
 		return command + " " + commonCompletion(c.talk.Rooms(), stem)
 	}
-	if at := strings.LastIndexByte(line, '@'); at >= 0 {
-		return line[:at+1] + completeMention(c.names(), line[at+1:])
+	if before, name, ok := strings.CutLast(line, "@"); ok {
+		return before + "@" + completeMention(c.names(), name)
 	}
 	return line
 }

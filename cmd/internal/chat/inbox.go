@@ -185,8 +185,8 @@ func (b *inbox) receiveOffers(s *sender, room string) {
 	})
 	if err != nil && s.ctx.Err() == nil && b.sharesRoom(s.id, room) {
 		p, _ := b.talk.Node().Peer(s.id)
-		from := talk.Who{Address: talk.Address{Node: s.id}, Name: p.Name}
-		b.report(arrival{Message: talk.Message{Room: room, From: from}, err: err})
+		from := talk.Who{Node: s.id, Name: p.Name}
+		b.report(arrival{Room: room, From: from, err: err})
 	}
 	if len(offers) == 0 {
 		return

@@ -11,7 +11,7 @@ import (
 
 func TestPeersAreAnnouncedOnce(t *testing.T) {
 	c, out := newTestSession(t)
-	bob := talk.Who{Address: talk.Address{Node: zyre.ID{1}}, Name: "bob"}
+	bob := talk.Who{Node: zyre.ID{1}, Name: "bob"}
 	for _, tt := range []struct {
 		event zyre.Event
 		want  string

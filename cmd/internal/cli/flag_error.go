@@ -14,13 +14,13 @@ import (
 
 // flagError returns the UsageError for a flag that cobra could not parse.
 func flagError(cmd *cobra.Command, err error) error {
-	if bad := (*pflag.InvalidValueError)(nil); errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		return console.Usagef("--%s %w", bad.GetFlag().Name, badValue(bad.GetValue(), bad.Unwrap()))
 	}
 	if cmd.HasSubCommands() && cmd.Flags().NArg() > 0 {
 		return NoSuchCommand(cmd, cmd.Flags().Args()) // the real mistake is the unknown subcommand
 	}
-	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && takesText(cmd) {
+	if _, ok := errors.AsType[*pflag.NotExistError](err); ok && takesText(cmd) {
 		return console.Usagef("%w; put -- before text that begins with a dash", err)
 	}
 	return &console.UsageError{Err: err}
@@ -29,7 +29,7 @@ func flagError(cmd *cobra.Command, err error) error {
 // badValue returns the error for the value of a flag or a variable.
 func badValue(value string, err error) error {
 	quoted := strconv.Quote(value) + ": "
-	if number := (*strconv.NumError)(nil); errors.As(err, &number) {
+	if number, ok := errors.AsType[*strconv.NumError](err); ok {
 		expected := "expected a number"
 		if number.Func == "ParseBool" {
 			expected = "expected true or false (1 or 0)"

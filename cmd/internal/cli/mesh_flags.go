@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"log/slog"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -175,9 +176,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	if f.Brief {
 		cfg.Headers[lookup.BriefHeader] = f.command
 	}
-	for key, value := range f.ExtraHeaders {
-		cfg.Headers[key] = value
-	}
+	maps.Copy(cfg.Headers, f.ExtraHeaders)
 	cfg.Logger, err = NewLogger(logs, f.LogLevel)
 	if err != nil {
 		return cfg, err

@@ -27,7 +27,7 @@ func TestAdvertiseForms(t *testing.T) {
 	}
 	for _, address := range []string{"", "41000", ":41000", "0.0.0.0:41000", "::", "*:41000", "gate:0", "gate:70000", "gate:", "udp://gate:1", "a b"} {
 		_, err := configOf(t, "--advertise", address)
-		if usage := (*console.UsageError)(nil); !errors.As(err, &usage) || !strings.HasPrefix(err.Error(), "--advertise") {
+		if _, ok := errors.AsType[*console.UsageError](err); !ok || !strings.HasPrefix(err.Error(), "--advertise") {
 			t.Errorf("%q: got %v, want a usage error that names the flag", address, err)
 		}
 	}

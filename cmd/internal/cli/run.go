@@ -66,13 +66,13 @@ func run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 	if err == nil {
 		return streams.Finish(ExitOK, "")
 	}
-	if exit := (*ExitError)(nil); errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*ExitError](err); ok {
 		streams.Finish(exit.Code, "") // the command has printed why
 		return exit.Code
 	}
 	err = configError(cmd.Flags(), err)
 	message := usertext.Lines(console.Message(err)) // the error may quote untrusted text
-	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
+	if _, ok := errors.AsType[*console.UsageError](err); ok {
 		message = strings.TrimPrefix(message, root.Name()+" ") // Many start with the command's path.
 		return streams.Finish(ExitUsage, fmt.Sprintf("zyre: %s\nSee '%s --help'.\n", message, cmd.CommandPath()))
 	}

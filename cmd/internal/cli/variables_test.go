@@ -69,7 +69,7 @@ func TestErrorsNameTheVariable(t *testing.T) {
 		t.Run(c[0], func(t *testing.T) {
 			t.Setenv(c[0], c[1])
 			_, err := configOf(t)
-			if usage := (*console.UsageError)(nil); !errors.As(err, &usage) || !strings.HasPrefix(err.Error(), c[0]) {
+			if _, ok := errors.AsType[*console.UsageError](err); !ok || !strings.HasPrefix(err.Error(), c[0]) {
 				t.Errorf("%.20q: got %v, want a usage error that begins with the variable", c[1], err)
 			}
 		})

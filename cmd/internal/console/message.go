@@ -20,7 +20,7 @@ var (
 // Text from another node is left unchanged.
 func Message(err error) string {
 	ours, theirs := err.Error(), ""
-	if failure := (*service.Failure)(nil); errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*service.Failure](err); ok {
 		if i := strings.Index(ours, failure.Error()); i >= 0 {
 			theirs = ours[i:]
 			ours = ours[:i]

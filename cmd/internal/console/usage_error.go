@@ -22,7 +22,7 @@ func Usagef(format string, args ...any) error {
 // CheckValue returns a UsageError if cfg is invalid. name is the flag or argument that supplied the
 // value.
 func CheckValue(name string, cfg zyre.Config) error {
-	if wrong := (*zyre.ConfigError)(nil); errors.As(cfg.Check(), &wrong) {
+	if wrong, ok := errors.AsType[*zyre.ConfigError](cfg.Check()); ok {
 		return Usagef("%s %w", name, wrong.Err)
 	}
 	return nil

@@ -25,10 +25,10 @@ func claimsOf(before view, later ...view) *claims {
 
 func TestOnlyAPendingNodeHasAClaimOfItsOwn(t *testing.T) {
 	bob, other := zyre.ID{1}, zyre.ID{2}
-	at := func(id zyre.ID) view { return view{Origins: hooks.Origins{NodeAt: map[string]zyre.ID{"there": id}}} }
+	at := func(id zyre.ID) view { return view{NodeAt: map[string]zyre.ID{"there": id}} }
 	silent := view{pending: pending{{Address: "there"}}}
 	closed := view{pending: pending{{Address: "there", HasRefused: true}}}
-	handshake := view{Origins: hooks.Origins{Handshakes: []string{"there"}}}
+	handshake := view{Handshakes: []string{"there"}}
 	for name, c := range map[string]struct {
 		*claims
 		want serial
@@ -54,11 +54,11 @@ func TestWhatWasPendingLeadsToOthersOnceItHasAnswered(t *testing.T) {
 	seed := view{pending: pending{{Kind: hooks.PendingSeed, Address: "seed"}}}
 	dialed := view{pending: pending{{ID: slow}}}
 	entered := func(as hooks.Origin, announced int) view {
-		return view{Origins: hooks.Origins{Peers: origins{slow: as}}, leaves: node.LeafStatus{Announced: announced}}
+		return view{Peers: origins{slow: as}, leaves: node.LeafStatus{Announced: announced}}
 	}
 	relay := entered(hooks.Origin{IsRelay: true}, 0)
 	gateway := entered(hooks.Origin{}, 1)
-	withBob := view{Origins: hooks.Origins{Peers: origins{bob: {}}}, pending: hub.pending}
+	withBob := view{Peers: origins{bob: {}}, pending: hub.pending}
 	for name, c := range map[string]struct {
 		*claims
 		introduced, leaf serial

@@ -82,7 +82,7 @@ type attempt struct {
 }
 
 func newAttempt(job *Job, w *worker, caps capabilities, options Options) *attempt {
-	return &attempt{Result: Result{Job: job, Worker: w.peer, Began: time.Now(), Exit: noExit}, worker: w, caps: caps, options: options}
+	return &attempt{Job: job, Worker: w.peer, Began: time.Now(), Exit: noExit, worker: w, caps: caps, options: options}
 }
 
 const reasonLost = "its worker was lost"

@@ -61,8 +61,7 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 	if err != nil {
 		a.Type = "FAILED"
 		a.Error = err.Error()
-		var failure *service.Failure
-		if errors.As(err, &failure) {
+		if failure, ok := errors.AsType[*service.Failure](err); ok {
 			a.Code = failure.Code
 		} else if errors.Is(err, access.ErrDenied) {
 			a.Code = access.RefusalCode

@@ -197,7 +197,7 @@ func (d *dispatcher) admit(job *Job) error {
 		return err
 	}
 	if job.invalid != nil {
-		return d.conclude(&attempt{Result: Result{Job: job, Verdict: Failed, Reason: job.invalid.Error(), Exit: noExit, Began: time.Now()}})
+		return d.conclude(&attempt{Job: job, Verdict: Failed, Reason: job.invalid.Error(), Exit: noExit, Began: time.Now()})
 	}
 	d.admitted++
 	job.rank = d.admitted

@@ -45,7 +45,7 @@ func TestRejectedJobsAreRequeuedInOrder(t *testing.T) {
 	if !slices.Equal(r.notices, []string{"waiting for w AB0000, which is busy"}) || !w.isContended() {
 		t.Errorf("notices %q, contended %v", r.notices, w.isContended())
 	}
-	if finish(t.Context(), d, w, 1, attempt{Result: Result{Verdict: OK}}); w.isContended() {
+	if finish(t.Context(), d, w, 1, attempt{Verdict: OK}); w.isContended() {
 		t.Error("the worker is still contended after it finished a job")
 	}
 }
@@ -78,9 +78,9 @@ func TestALostJobIsNotRetriedAfterAnInterrupt(t *testing.T) {
 	w := newWorker("w")
 	d, r := newDispatcher(Config{Idempotent: true}, w)
 	ctx, cancel := context.WithCancel(t.Context())
-	finish(ctx, d, w, 1, attempt{Result: Result{Verdict: InDoubt}})
+	finish(ctx, d, w, 1, attempt{Verdict: InDoubt})
 	cancel()
-	finish(ctx, d, w, 2, attempt{Result: Result{Verdict: InDoubt}})
+	finish(ctx, d, w, 2, attempt{Verdict: InDoubt})
 	if !slices.Equal(queued(d), []int{1}) || !slices.Equal(r.numbers, []int{2}) || r.countNotices("retrying job 1") != 1 {
 		t.Errorf("queue %v, results %v, notices %q", queued(d), r.numbers, r.notices)
 	}
@@ -153,16 +153,16 @@ func TestTheOrderInWhichWorkersAreChosen(t *testing.T) {
 
 func TestWhichEarlierAttemptsAreReported(t *testing.T) {
 	here := zyre.Peer{ID: zyre.ID{1}}
-	final := &attempt{Result: Result{Worker: here}}
+	final := &attempt{Worker: here}
 	for name, c := range map[string]struct {
 		earlier attempt
 		want    bool
 	}{
-		"in doubt, without output":       {attempt{Result: Result{Verdict: InDoubt}}, false},
-		"in doubt, with output":          {attempt{Result: Result{Verdict: InDoubt, Output: Output{textBytes: 1}}}, true},
-		"a missing tool elsewhere":       {attempt{Result: Result{Verdict: Failed}, launch: toolMissing}, false},
-		"the same after output":          {attempt{Result: Result{Verdict: Failed}, launch: toolMissing, hasStdout: true}, true},
-		"a missing tool on that machine": {attempt{Result: Result{Verdict: Failed, Worker: here}, launch: toolMissing}, true},
+		"in doubt, without output":       {attempt{Verdict: InDoubt}, false},
+		"in doubt, with output":          {attempt{Verdict: InDoubt, Output: Output{textBytes: 1}}, true},
+		"a missing tool elsewhere":       {attempt{Verdict: Failed, launch: toolMissing}, false},
+		"the same after output":          {attempt{Verdict: Failed, launch: toolMissing, hasStdout: true}, true},
+		"a missing tool on that machine": {attempt{Verdict: Failed, Worker: here, launch: toolMissing}, true},
 	} {
 		if got := c.earlier.isWorthReporting(final); got != c.want {
 			t.Errorf("%s: got %t", name, got)

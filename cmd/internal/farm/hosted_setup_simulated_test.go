@@ -71,7 +71,7 @@ func (w *hookWorker) want(t *testing.T, events string) {
 }
 
 func withHooks(t *testing.T, setup, teardown string) Config {
-	return Config{Tree: snapshot(t, "x"), Options: Options{Setup: setup, Teardown: teardown}}
+	return Config{Tree: snapshot(t, "x"), Setup: setup, Teardown: teardown}
 }
 
 func TestARunWaitsForItsTeardown(t *testing.T) {
@@ -234,7 +234,7 @@ func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) 
 
 func TestARunNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
 	withTree := &Config{Tree: &tree.Snapshot{}}
-	withEnv := &Config{Options: Options{Env: []string{"A=b"}}}
+	withEnv := &Config{Env: []string{"A=b"}}
 	for _, c := range []struct {
 		keys string
 		cfg  *Config

@@ -134,7 +134,7 @@ func TestSettlingJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
 			r.wantWithin(t, 450*time.Millisecond)
 			return r
 		}
-		r := runAll(Config{Jobs: 1, Options: Options{Env: []string{"A=" + strings.Repeat("a", 5000)}}}, strings.Repeat("fail\npass\nSIGKILL\n", 40))
+		r := runAll(Config{Jobs: 1, Env: []string{"A=" + strings.Repeat("a", 5000)}}, strings.Repeat("fail\npass\nSIGKILL\n", 40))
 		check.Equal(t, "results", len(r.numbers), 120)
 		check.Equal(t, "in order", slices.IsSorted(r.numbers), true)
 

@@ -25,7 +25,7 @@ func TestWorkersThatCannotSetUpGetNoJobs(t *testing.T) {
 		good := addCustom(t, lan, "good", 1, slowSetup(2*time.Minute))
 		failing := addCustom(t, lan, "failing", 1, exitWith(1, "bad token hunter2"))
 		addWorker(lan, "strict", 1, true)
-		cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Setup: "x", Env: []string{"TOKEN=hunter2"}}}
+		cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Setup: "x", Env: []string{"TOKEN=hunter2"}}
 		r := start(t.Context(), caller, cfg, 3, "sleep 30s")
 		r.want(t, "", map[string]int{slept: 3})
 		for _, part := range []string{"bad token ***", "failing 666169 gets no jobs: its --setup failed", "strict 737472 gets no jobs: it was started without --allow-setup"} {
@@ -65,7 +65,7 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 				return perform(ctx, task)
 			})
 			dir := t.TempDir()
-			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Return: tree.Patterns{pattern, "typo-{job}"}}}
+			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Return: tree.Patterns{pattern, "typo-{job}"}}
 			cfg.Results = check.Must(openReturnDir(dir, cfg.Return, false))
 			defer cfg.Results.Close()
 			r := start(t.Context(), caller, cfg, 4, "sleep 1h")

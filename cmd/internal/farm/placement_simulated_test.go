@@ -29,7 +29,7 @@ func TestAFewJobsAreSpreadOverAllWorkers(t *testing.T) {
 	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "first", 8, slowSetup(0))
-		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Options: Options{Setup: "x"}}, 6, "sleep 1m")
+		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Setup: "x"}, 6, "sleep 1m")
 		time.Sleep(400 * time.Millisecond)
 		addCustom(t, lan, "late", 8, slowSetup(0))
 		addCustom(t, lan, "slow", 8, slowSetup(3*time.Second))
@@ -43,7 +43,7 @@ func TestAHangingSetupDelaysNoJobForLong(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "a", 8, slowSetup(0))
 		addCustom(t, lan, "b", 8, slowSetup(time.Hour))
-		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Options: Options{Setup: "x"}, Remind: true}, 2, "sleep 70s")
+		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Setup: "x", Remind: true}, 2, "sleep 70s")
 		r.want(t, "", map[string]int{slept: 2})
 		r.wantWithin(t, 76*time.Second)
 		const reminder = "still running: sleep 70s (on a 610000, 30s), sleep 70s (on a 610000, 25s), --setup on b 620000"

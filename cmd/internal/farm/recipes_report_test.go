@@ -7,7 +7,6 @@ import (
 	"encoding/xml"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -48,10 +47,6 @@ func (e element) cases() []testCase {
 		return cases
 	}
 	c := testCase{class: e.Class, name: e.Name, verdict: "passed"}
-	// Node 20 uses the absolute path as the name of a file that has no tests or cannot be loaded.
-	if _, relative, ok := strings.Cut(c.name, "/"+projectDir+"/"); ok {
-		c.name = relative
-	}
 	for _, child := range e.Children {
 		switch child.XMLName.Local {
 		case "failure":

@@ -37,7 +37,7 @@ func unchecked(o *rollout.StandingOffer, _ *Entry) { o.Files[0].IsUnchecked = tr
 
 // full fills the snapshot, so that it has no room for stamps.
 func full(_ *rollout.StandingOffer, e *Entry) {
-	other := engine.Item{File: engine.File{Name: strings.Repeat("x", rollout.MaxSnapshot-1000)}}
+	other := engine.Item{Name: strings.Repeat("x", rollout.MaxSnapshot-1000)}
 	e.Inboxes[0].Files = append(e.Inboxes[0].Files, other)
 }
 
@@ -87,10 +87,10 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"not expected":       {nil, func(o *rollout.StandingOffer, _ *Entry) { o.Expect = []string{"door"} }, engine.UpToDate},
 		"no longer selected": {items{has("3", "B:1"), ignored("2", unordered)}, func(o *rollout.StandingOffer, _ *Entry) { o.Role = "door" }, engine.UpToDate},
 		"in another of its groups": {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) {
-			o.Files = append(o.Files, engine.Target{File: engine.File{Group: "red", Name: "fw"}})
+			o.Files = append(o.Files, engine.Target{Group: "red", Name: "fw"})
 		}, engine.UpToDate},
 		"for a group":     {nil, inGroup, engine.UnknownLag},
-		"in that group":   {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}, Seen: "A:1", Stamp: "A:1"}}, inGroup, engine.Behind},
+		"in that group":   {items{{Group: "red", Name: "fw", SHA256: "1", Seen: "A:1", Stamp: "A:1"}}, inGroup, engine.Behind},
 		"hidden":          {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},
 		"others hidden":   {items{{}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.Behind},
 		"large inbox":     {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Omitted = 1 }, engine.UnknownLag},
@@ -108,7 +108,7 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"repaired since":  {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Fallback = "1.0" }, engine.UpToDate},
 	} {
 		offer := rollout.StandingOffer{Files: []engine.Target{{File: fw("2"), Stamp: "A:2", Past: "0 1"}}}
-		entry := Entry{Inboxes: []rollout.Snapshot{{Command: true, Position: rollout.Position{Run: "R"}, Inventory: rollout.Inventory{Files: c.files}}}}
+		entry := Entry{Inboxes: []rollout.Snapshot{{Command: true, Run: "R", Files: c.files}}}
 		if c.change != nil {
 			c.change(&offer, &entry)
 		}
@@ -172,7 +172,7 @@ func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
 func TestAConflictCountsWhileItsPublisherMayBeConnected(t *testing.T) {
 	r := &Recorder{members: map[curve.Key]*member{}, sessions: map[zyre.ID]*session{}}
 	conflict := engine.Item{State: engine.Refused, Reason: engine.ErrUnordered.Error()}
-	r.memberOf(curve.Key{1}).inboxes = []rollout.Snapshot{{Inventory: rollout.Inventory{Files: []engine.Item{conflict}}}}
+	r.memberOf(curve.Key{1}).inboxes = []rollout.Snapshot{{Files: []engine.Item{conflict}}}
 	for _, isUnrecorded := range []bool{true, false} {
 		r.sessions[zyre.ID{}] = &session{isUnrecorded: isUnrecorded}
 		check.Equal(t, "contested", r.Fleet()[curve.Key{1}].Contested, isUnrecorded)
@@ -183,8 +183,8 @@ func TestARecorderSuspectsOnlyDevicesWithoutTheirOwnTrail(t *testing.T) {
 	for stamp, want := range map[engine.Stamp]string{"": "1", "A:1": ""} {
 		var m member
 		for _, report := range [][2]string{{"a", "1"}, {"b", "2"}, {"c", "2"}, {"c", "1"}} {
-			item := engine.Item{File: engine.File{SHA256: report[0]}, State: engine.OK, Stamp: stamp}
-			m.inboxes = []rollout.Snapshot{{Inventory: rollout.Inventory{Files: []engine.Item{item}, Running: report[1]}}}
+			item := engine.Item{SHA256: report[0], State: engine.OK, Stamp: stamp}
+			m.inboxes = []rollout.Snapshot{{Files: []engine.Item{item}, Running: report[1]}}
 			m.followVersion(&m.inboxes[0])
 		}
 		check.Equal(t, "the suspect version", m.fallback(engine.UnknownLag), want)

@@ -52,7 +52,7 @@ func TestFleetMetrics(t *testing.T) {
 	files := []engine.Item{{State: engine.Failed}, {State: engine.Refused}, {State: engine.OK, Stamp: "A:1"}, {State: engine.Waiting}}
 	run := rollout.Position{Run: "A"}
 	page := fleetMetrics(access.NewGuard(zyre.ID{}, curve.Key{1}, policy, nil), map[curve.Key]Entry{
-		{2}: {Seen: Moment{Unix: 1e9}, Inboxes: []rollout.Snapshot{{Position: run, Inventory: rollout.Inventory{Files: files}}}},
+		{2}: {Seen: Moment{Unix: 1e9}, Inboxes: []rollout.Snapshot{{Position: run, Files: files}}},
 		{4}: {Inboxes: []rollout.Snapshot{{Position: run}}},
 		{5}: {Inboxes: []rollout.Snapshot{{Position: run, Omitted: 1}}},
 	}, true)

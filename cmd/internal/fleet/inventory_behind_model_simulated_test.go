@@ -243,7 +243,7 @@ func (m *targetModel) useRestoredLedger(kind restoreKind) {
 		ledger.Retire(fmt.Sprintf("%012d", m.versions))
 	} else {
 		for range 10 {
-			ledger.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw"}, SHA256: "hotfix", IsExplicit: true}})
+			ledger.Issue([]engine.OrderRequest{{Name: "fw", SHA256: "hotfix", IsExplicit: true}})
 		}
 	}
 	check.NoError(m.t, jsonfile.Write(stateDir(), rollout.LedgerName, 0, ledger))

@@ -12,7 +12,7 @@ import (
 // reportOf returns the entry of a recorder that has restarted since it got a version at a time of its clock.
 func reportOf(version string, unix int64, p rollout.Position) Entry {
 	files := []engine.Item{{Label: version, State: engine.OK, Stamp: "A:1"}}
-	return Entry{Seen: Moment{Unix: unix}, Listed: Moment{Unix: unix}, Inboxes: []rollout.Snapshot{{Position: p, Inventory: rollout.Inventory{Files: files}}}}
+	return Entry{Seen: Moment{Unix: unix}, Listed: Moment{Unix: unix}, Inboxes: []rollout.Snapshot{{Position: p, Files: files}}}
 }
 
 // aged is like the entry of a recorder that has been running since the report.

@@ -169,7 +169,7 @@ func (p *place) wantTick(epochs int) {
 			p.t.Fatal(err)
 		}
 		var seen, last, ticks int
-		for _, line := range strings.Fields(string(text)) {
+		for line := range strings.FieldsSeq(string(text)) {
 			epoch, _ := strconv.Atoi(line)
 			if epoch < last {
 				p.t.Fatalf("the command of epoch %d runs after that of epoch %d has begun", epoch, last)

@@ -30,7 +30,7 @@ var storeKinds = []string{"SQLite", "SQLite 3", "PostgreSQL"}
 
 func newTestLog(t testing.TB, kind string) *testLog {
 	if strings.HasPrefix(kind, "SQLite") {
-		l := &testLog{storeFlags: storeFlags{db: filepath.Join(t.TempDir(), "mesh.db")}, keepsVersion: kind == "SQLite 3"}
+		l := &testLog{db: filepath.Join(t.TempDir(), "mesh.db"), keepsVersion: kind == "SQLite 3"}
 		if l.keepsVersion {
 			sample := check.Must(os.ReadFile("../../../zrelog/store/sqlite/testdata/v3.db.gz"))
 			check.NoError(t, os.WriteFile(l.db, check.Must(io.ReadAll(check.Must(gzip.NewReader(bytes.NewReader(sample))))), 0o600))
@@ -39,7 +39,7 @@ func newTestLog(t testing.TB, kind string) *testLog {
 		}
 		return l
 	}
-	l := &testLog{storeFlags: storeFlags{dsn: os.Getenv("ZYRE_TEST_POSTGRES"), schema: "month_" + strings.ToLower(rand.Text())}}
+	l := &testLog{dsn: os.Getenv("ZYRE_TEST_POSTGRES"), schema: "month_" + strings.ToLower(rand.Text())}
 	if l.dsn == "" {
 		t.Skip("needs a PostgreSQL server: make postgres starts one")
 	}

@@ -47,7 +47,7 @@ func (b *Broker) parseURL() error {
 		rest = scheme
 		scheme = "mqtt"
 	}
-	if at := strings.LastIndex(rest, "@"); at >= 0 && strings.Contains(rest[:at], ":") {
+	if login, _, ok := strings.CutLast(rest, "@"); ok && strings.Contains(login, ":") {
 		return errors.New("--broker must not contain a password, which other users could see: use --password-file or MQTT_PASSWORD")
 	}
 	errMalformed := errors.New("--broker must be mqtt://HOST[:PORT], or mqtts://HOST[:PORT] for TLS")

@@ -284,7 +284,7 @@ func TestAStoppingBridgeAcknowledgesNoImports(t *testing.T) {
 
 func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
 	r := &running{t: t}
-	b := &bridge{reporter: reporter{out: console.NewPrinter(r, true), notes: io.Discard}, engine: engine.New(engine.Config{})}
+	b := &bridge{out: console.NewPrinter(r, true), notes: io.Discard, engine: engine.New(engine.Config{})}
 	b.exportReady = make(chan struct{}, 1)
 	b.export(zyre.Publication{Topic: "out", Name: "sensor"})
 	b.export(zyre.Publication{Topic: "out", Name: "sensor", AfterGap: true})

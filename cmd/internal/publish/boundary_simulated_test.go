@@ -46,7 +46,7 @@ func TestWhereALinkMayLead(t *testing.T) {
 	} {
 		hosttest.Symlink(t, target, filepath.Join(dir, "site/link"))
 		for i, want := range want {
-			p := Job{Options: Options{FollowLinks: i%2 == 1, Archive: i >= 2, Stderr: new(strings.Builder)}}
+			p := Job{FollowLinks: i%2 == 1, Archive: i >= 2, Stderr: new(strings.Builder)}
 			check.NoError(t, p.Exclude.Set("build"))
 			check.NoError(t, p.collectFiles([]string{dir + "/current", dir + "/other", dir + "/named"}))
 			var got []reason
@@ -184,7 +184,7 @@ func TestAnExcludedDirectoryProtectsItsFiles(t *testing.T) {
 	for pattern, want := range map[string]string{
 		"all/conf": "web/id web/x", "conf/": "web/id web/x", "all/ssh": "web/x key", "dotfiles": "web/x key", "other": "web/id web/x key",
 	} {
-		p := Job{Options: Options{FollowLinks: true, Stderr: new(strings.Builder)}}
+		p := Job{FollowLinks: true, Stderr: new(strings.Builder)}
 		check.NoError(t, p.Exclude.Set(pattern))
 		check.NoError(t, p.collectFiles([]string{"all/web", "all/conf/key"}))
 		var names []string

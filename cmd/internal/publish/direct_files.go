@@ -115,8 +115,7 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 		if isOfAnother || wasInterrupted {
 			return ctx.Err() == nil, ctx.Err()
 		}
-		var failure *service.Failure
-		if errors.As(refused, &failure) {
+		if failure, ok := errors.AsType[*service.Failure](refused); ok {
 			refused = errors.New(console.Escape(failure.Text))
 		}
 		if refused != nil {

@@ -66,7 +66,7 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(dir, "a.jpg"), "old")
 	hosttest.WriteFile(t, filepath.Join(dir, "2026", "c.jpg"), "old")
 	var said strings.Builder
-	p := Job{Options: Options{Stay: true}, added: newNames{to: &said}}
+	p := Job{Stay: true, added: newNames{to: &said}}
 	if err := p.collectFiles([]string{dir}); err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +107,7 @@ func TestPublishNames(t *testing.T) {
 		{[]string{"."}, "", []string{"pictures/2026/c.jpg", "pictures/a.jpg", "pictures/b.jpg"}},
 		{[]string{dir}, "mine/all", []string{"mine/all/2026/c.jpg", "mine/all/a.jpg", "mine/all/b.jpg"}},
 	} {
-		p := Job{Options: Options{As: c.as}}
+		p := Job{As: c.as}
 		err := p.collectFiles(c.args)
 		var names []string
 		for _, f := range p.files {
@@ -133,7 +133,7 @@ func TestATildeIsExpandedInPathsButNotInNames(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(home, "a"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := Job{Options: Options{As: "~/b"}}
+	p := Job{As: "~/b"}
 	if err := p.collectFiles([]string{"~/a"}); err != nil || len(p.files) != 1 || p.files[0].name != "~/b" {
 		t.Errorf("a name is not a path: %+v, %v", p.files, err)
 	}

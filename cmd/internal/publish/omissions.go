@@ -113,7 +113,7 @@ func (l *omissions) addError(path string, err error) {
 		l.add(vanished, path, nil)
 		return
 	}
-	if cause := (*fs.PathError)(nil); errors.As(err, &cause) {
+	if cause, ok := errors.AsType[*fs.PathError](err); ok {
 		err = cause.Err // the path is printed anyway
 	}
 	l.add(unreadable, path, err)

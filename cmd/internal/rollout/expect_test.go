@@ -14,7 +14,7 @@ import (
 )
 
 func peerWith(name string, id zyre.ID, key curve.Key) *engine.Peer {
-	return &engine.Peer{Name: name, Claim: name, Identity: engine.Identity{ID: id, Key: key}}
+	return &engine.Peer{Name: name, Claim: name, ID: id, Key: key}
 }
 
 func TestSplitExpected(t *testing.T) {

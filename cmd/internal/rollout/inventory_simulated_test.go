@@ -23,7 +23,7 @@ func TestInventoryPartsAreCombined(t *testing.T) {
 		pieces := 0
 		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() { pieces++ })
 		check.NoError(t, err)
-		want := []engine.Item{{File: engine.File{Name: "a"}}, {File: engine.File{Name: "b"}}}
+		want := []engine.Item{{Name: "a"}, {Name: "b"}}
 		if !slices.Equal(got.Files, want) || got.Hidden != 5 || pieces != 2 {
 			t.Errorf("got %+v in %d pieces", got, pieces)
 		}

@@ -20,7 +20,7 @@ func newLedgerFile(dir string) *ledgerFile {
 // issueStanding returns the publication of a standing offer, and the origin of the ledger.
 func issueStanding(t *testing.T, f *ledgerFile, digest string) (offer engine.Offer, origin string) {
 	f.update(t.Context(), func(l *engine.Ledger) {
-		offer = l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Source: "/fw"}, SHA256: digest}})[0].Offer
+		offer = l.Issue([]engine.OrderRequest{{Name: "fw", Source: "/fw", SHA256: digest}})[0].Offer
 		origin = l.Origin
 	})
 	return offer, origin

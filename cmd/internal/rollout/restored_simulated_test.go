@@ -97,9 +97,9 @@ func TestARestoredGatewayDoesNotDowngradeAStoredInbox(t *testing.T) {
 				gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
 				gw.numbers.ledger.update(t.Context(), func(l *engine.Ledger) {
 					*l = engine.Ledger{Origin: "GEFJCSFU7X63"}
-					l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Source: "/fw"}, SHA256: "1"}})
+					l.Issue([]engine.OrderRequest{{Name: "fw", Source: "/fw", SHA256: "1"}})
 					// This takes the device's number, so that only engine.Offer.Only protects the device.
-					l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Role: "door"}, SHA256: "2", IsExplicit: true}})
+					l.Issue([]engine.OrderRequest{{Name: "fw", Role: "door", SHA256: "2", IsExplicit: true}})
 				})
 				gw.publish(t, "fw", "from another backup")
 				gw.expectVerdicts(t, "FAILED lamp fw: "+engine.ErrForgotten.Error())
@@ -113,9 +113,9 @@ func TestADeviceWithoutStampsIsReportedAsTooOld(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		serve(lan, "lamp", Runs, access.ResultsService, func(_ context.Context, call *service.Request) ([]byte, error) {
 			if check.Must(parseRequest(call.Body)).Inventory {
-				return Encode(Inventory{Files: []engine.Item{{File: engine.File{Name: "fw", SHA256: "2"}, State: engine.OK}}}), nil
+				return Encode(Inventory{Files: []engine.Item{{Name: "fw", SHA256: "2", State: engine.OK}}}), nil
 			}
-			return Encode([]engine.Update{{Result: engine.Result{State: engine.Conflict, Reason: engine.ErrSuperseded.Error()}}}), nil
+			return Encode([]engine.Update{{State: engine.Conflict, Reason: engine.ErrSuperseded.Error()}}), nil
 		})
 		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
 		gw.publish(t, "fw", "v1")

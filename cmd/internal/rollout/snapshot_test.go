@@ -11,7 +11,7 @@ import (
 func TestSnapshotKeepsFailuresAndTheLatestChanges(t *testing.T) {
 	var s Snapshot
 	for i := range MaxSnapshotFiles + 2 {
-		s.Files = append(s.Files, engine.Item{File: engine.File{Name: fmt.Sprintf("%02d", i)}, Time: int64(i), State: engine.OK})
+		s.Files = append(s.Files, engine.Item{Name: fmt.Sprintf("%02d", i), Time: int64(i), State: engine.OK})
 	}
 	s.Files[0].State = engine.Failed
 	s.Files[0].Reason = strings.Repeat("x", engine.MaxReason)
@@ -32,7 +32,7 @@ func TestSnapshotFitsItsLimit(t *testing.T) {
 	for length := 200; length < 300; length++ {
 		var s Snapshot
 		for range MaxSnapshotFiles {
-			s.Files = append(s.Files, engine.Item{File: engine.File{Name: strings.Repeat("x", length)}, Seen: "A:1", Stamp: "A:1"})
+			s.Files = append(s.Files, engine.Item{Name: strings.Repeat("x", length), Seen: "A:1", Stamp: "A:1"})
 		}
 		sent := string(s.Fit())
 		if len(sent) > MaxSnapshot {

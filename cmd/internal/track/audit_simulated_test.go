@@ -26,8 +26,8 @@ type auditScene struct {
 }
 
 func playAudit(t *testing.T, play func(*testing.T, *auditScene)) {
-	s := &auditScene{Mirror: Mirror{Source: t.TempDir(), Dest: t.TempDir()}}
-	for _, name := range strings.Fields("a b c d e") {
+	s := &auditScene{Source: t.TempDir(), Dest: t.TempDir()}
+	for name := range strings.FieldsSeq("a b c d e") {
 		s.write(t, name, name)
 	}
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -47,7 +47,7 @@ func (s *auditScene) write(t *testing.T, name, text string) {
 }
 
 func (s *auditScene) copies(names string) (all string) {
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		text, _ := os.ReadFile(filepath.Join(s.Dest, name))
 		all += string(text) + ","
 	}
@@ -55,7 +55,7 @@ func (s *auditScene) copies(names string) (all string) {
 }
 
 func (s *auditScene) modes(names string) (all string) {
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		all += hosttest.Mode(filepath.Join(s.Dest, name))
 	}
 	return all
@@ -93,7 +93,7 @@ func TestTrackRepairsOnlyAModeThatItHasMissed(t *testing.T) {
 		for s.modes("b") != "-rw----r--" || s.copies("c") != "edited," {
 			time.Sleep(100 * time.Millisecond)
 		}
-		for _, name := range strings.Fields("b c d") { // before the next audit
+		for name := range strings.FieldsSeq("b c d") { // before the next audit
 			hosttest.Chmod(t, filepath.Join(s.Dest, name), 0o640)
 		}
 		time.Sleep(5 * time.Minute)

@@ -109,7 +109,7 @@ func TestExclusionsWarnOnceOfNestedMatches(t *testing.T) {
 		"config/key shop":    0,
 	} {
 		var l Exclusions
-		for _, pattern := range strings.Fields(patterns) {
+		for pattern := range strings.FieldsSeq(patterns) {
 			check.NoError(t, l.Set(pattern))
 		}
 		warnings := 0

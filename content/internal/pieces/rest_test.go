@@ -39,7 +39,7 @@ func (l *partialPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
 func TestUnrequestedPartialPieceIsRejected(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
-	mallory := &partialPiecePublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
+	mallory := &partialPiecePublisher{t: t, layout: swarm.LayoutOf(e.Size), data: data}
 	mallory.sums = sumsOf(t, data)
 	from := answerAs(t, mallory)
 	bob := newPeer(t, false)

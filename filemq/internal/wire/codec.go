@@ -3,8 +3,6 @@ package wire
 import (
 	"encoding/binary"
 	"strconv"
-
-	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 const (
@@ -105,7 +103,7 @@ func Parse(frame []byte) (Msg, error) {
 		return Msg{}, errHead
 	}
 	m := Msg{Kind: Kind(frame[2])}
-	c := cursor{Cursor: framing.Cursor{Rest: frame[headBytes:]}}
+	c := cursor{Rest: frame[headBytes:]}
 	switch m.Kind {
 	case OHAI:
 		m.Protocol = string(c.short())

@@ -6,8 +6,6 @@ import (
 	"iter"
 	"strconv"
 	"strings"
-
-	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // Hash is an encoded list of name-value pairs, which is decoded lazily. The zero value is empty. In
@@ -37,7 +35,7 @@ func (h *Hash) Size() int { return 4 + len(h.pairs) }
 // All returns the pairs in order. The slices share the memory of h.
 func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
-		for c := (cursor{Cursor: framing.Cursor{Rest: h.pairs}}); len(c.Rest) > 0; {
+		for c := (cursor{Rest: h.pairs}); len(c.Rest) > 0; {
 			name, value := c.short(), c.long(len(h.pairs))
 			if !yield(name, value) {
 				return

@@ -82,7 +82,7 @@ func (r *recorder) handle(line string) error {
 }
 
 func (r *recorder) endTest(end event) error {
-	res := result{test: test{Dir: "." + strings.TrimPrefix(end.Package, module), Name: end.Test}, Action: end.Action}
+	res := result{Dir: "." + strings.TrimPrefix(end.Package, module), Name: end.Test, Action: end.Action}
 	if end.Action == "fail" {
 		return r.results.Encode(res)
 	}

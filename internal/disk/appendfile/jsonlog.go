@@ -43,7 +43,7 @@ type Log[R Record] struct {
 }
 
 func newLog[R Record](root *os.Root, name string) *Log[R] {
-	l := &Log[R]{logFile: logFile{root: root, name: name}, records: map[string]R{}}
+	l := &Log[R]{root: root, name: name, records: map[string]R{}}
 	l.table = l
 	l.parser, _ = any(*new(R)).(PlainParser[R])
 	l.flush = disk.Flush

@@ -53,7 +53,7 @@ type Writer struct {
 
 // NewWriter returns a Writer that continues at the end of file. It never flushes a pipe or a device.
 func NewWriter(file *os.File) *Writer {
-	w := &Writer{lineFile: lineFile{file: file, flush: disk.Flush}}
+	w := &Writer{file: file, flush: disk.Flush}
 	if info, err := file.Stat(); err == nil && !info.Mode().IsRegular() {
 		w.flush = func(*os.File) error { return nil }
 		return w

@@ -40,7 +40,7 @@ func findObstacle(path string) error {
 			defer probe.Close()
 			_, err = probe.Write(make([]byte, indexSize))
 		}
-		if failed := (*fs.PathError)(nil); errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*fs.PathError](err); ok {
 			return disk.Explain(path, &fs.PathError{Op: "create a file next to", Path: path, Err: failed.Err})
 		}
 	}

@@ -21,12 +21,12 @@ func TestIsWeak(t *testing.T) {
 		strings.Repeat("a", 100):       true,
 		strings.Repeat("password", 10): true,
 		"\xff\xfes\x00e\x00c\x00r\x00e\x00t\x001\x002\x003\x00": true,
-		"cat dog owl pig fox":              false,
-		"Gravel-Tulip-Orbit-Maple-Shiver":  false,
-		"graveltuliporbitmapleshiver":      false,
-		"山 猫 電車 雨 時計":                      false,
-		"k7Qp2#Vx9mLw4Zr8":                 false,
-		"9f86d081884c7d659a2feaa0c55ad015": false,
+		"cat dog owl pig fox":                                              false,
+		"Gravel-Tulip-Orbit-Maple-Shiver":                                  false,
+		"graveltuliporbitmapleshiver":                                      false,
+		"山 猫 電車 雨 時計":                                                      false,
+		"k7Qp2#Vx9mLw4Zr8":                                                 false,
+		"9f86d081884c7d659a2feaa0c55ad015":                                 false,
 		"\x00\x9c\xf1\x07\xe3\x88\x1b\xd4\xa0\x02\xfe\x91\xc5\x13\xb7\x8e": false,
 	} {
 		if got := IsWeak(text); got != want {

@@ -29,8 +29,8 @@ func (d Disks) Of(name string) string {
 }
 
 func parent(name string) string {
-	if i := strings.LastIndexByte(name, '/'); i >= 0 {
-		return name[:i]
+	if parent, _, ok := strings.CutLast(name, "/"); ok {
+		return parent
 	}
 	return "."
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func stranger(n int) Peer {
-	return Peer{Identity: Identity{ID: zre.ID{9, byte(n)}, Key: curve.Key{9}}, IsReceiver: true}
+	return Peer{ID: zre.ID{9, byte(n)}, Key: curve.Key{9}, IsReceiver: true}
 }
 
 func TestReceiversThatComeAndGoDoNotProlongAWait(t *testing.T) {

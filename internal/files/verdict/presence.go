@@ -73,7 +73,7 @@ func (t *Table) connOf(id Conn) *conn {
 }
 
 func (t *Table) rowOf(fact *Fact) *row {
-	id := rowID{Identity: Identity{Key: fact.Key}}
+	id := rowID{Key: fact.Key}
 	id.ID, _ = zre.ParseID(fact.Client) // zero if the client is not a node
 	if id.ID.IsZero() {
 		id.remote = fact.Remote

@@ -21,8 +21,8 @@ type scene struct {
 }
 
 var (
-	ann = Peer{Identity: Identity{ID: zre.ID{1}}, Name: "ann"}
-	bob = Peer{Identity: Identity{ID: zre.ID{2}}, Name: "bob"}
+	ann = Peer{ID: zre.ID{1}, Name: "ann"}
+	bob = Peer{ID: zre.ID{2}, Name: "bob"}
 )
 
 func newScene(t *testing.T) *scene {
@@ -103,7 +103,7 @@ func TestReceiversThatLeaveHalfway(t *testing.T) {
 	s.note(1, "a", 1, Listed, Closed)
 	s.note(2, "a", 1, Listed, Closed)
 	s.expectAfter(s.wait.Patience, "sent 0, had 2; ann left without confirming b; bob left without confirming b; nobody has b")
-	s.join(3, Peer{Identity: Identity{ID: zre.ID{3}}, Name: "bob"})
+	s.join(3, Peer{ID: zre.ID{3}, Name: "bob"})
 	s.both(3, Listed)
 	s.expect("sent 0, had 4; ann left without confirming b")
 }
@@ -117,7 +117,7 @@ func TestAReceiverWithoutAFixedNameRestarts(t *testing.T) {
 		s.both(1, Listed)
 		s.both(2, Listed)
 		join := func(link byte, inbox, remote string) {
-			p := Peer{Identity: Identity{ID: zre.ID{link}}, Name: fmt.Sprint(link), Inbox: inbox}
+			p := Peer{ID: zre.ID{link}, Name: fmt.Sprint(link), Inbox: inbox}
 			s.Note(s.now, &Fact{Kind: Subscribed, Conn: Conn{Link: uint64(link)}, Client: p.ID.String(), Remote: netip.MustParseAddrPort(remote)})
 			s.Look(s.now, View{Peers: []Peer{p}})
 		}
@@ -179,7 +179,7 @@ func TestResultsCannotBeForged(t *testing.T) {
 	s.note(1, "b", 3, Stored)
 	s.both(1, Offered, Declined)
 	s.both(2, Offered, Closed)
-	s.join(3, Peer{Identity: Identity{ID: bob.ID, Key: curve.Key{1}}, Name: "bob"})
+	s.join(3, Peer{ID: bob.ID, Key: curve.Key{1}, Name: "bob"})
 	s.both(3, Offered, Stored, Stored)
 	s.expect("sent 2, had 0; bob left without confirming a and 1 more")
 }
@@ -192,7 +192,7 @@ func TestNewPeersGetTimeToSubscribe(t *testing.T) {
 	s.expectAfter(s.wait.Discovery+answerTime, "sent 0, had 4")
 	s.Look(s.now, View{Peers: []Peer{{Name: "late and unrelated"}}})
 	s.expect("sent 0, had 4")
-	s.Look(s.now, View{Peers: []Peer{{Identity: Identity{ID: zre.ID{3}}, Name: "cy", IsReceiver: true}}})
+	s.Look(s.now, View{Peers: []Peer{{ID: zre.ID{3}, Name: "cy", IsReceiver: true}}})
 	s.expectAfter(answerTime, "sent 0, had 4")
 	s.Pin(&s.wait)
 	s.expectAfter(connectTimeout-answerTime, "sent 0, had 4; cy did not connect to fetch the files")
@@ -214,7 +214,7 @@ func TestAPinnedWaitIgnoresLaterWork(t *testing.T) {
 func TestDepartedReceiversAreLimited(t *testing.T) {
 	s := newScene(t)
 	for i := range maxDeparted + 5 {
-		s.join(3, Peer{Identity: Identity{ID: zre.ID{3, byte(i), byte(i >> 8)}}})
+		s.join(3, Peer{ID: zre.ID{3, byte(i), byte(i >> 8)}})
 		s.note(3, "a", 1, Offered, Closed)
 	}
 	check.Equal(t, "rows", len(s.rows), maxDeparted+2)

@@ -122,8 +122,7 @@ func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
 func (c *club) await(what string, problem func() error) {
 	var err error
 	for range 300 {
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		c.locked(func() { err = problem() })
 		if err == nil || c.t.Failed() {
 			return

@@ -251,8 +251,7 @@ func (w *world) settle() {
 	w.locked(func() { w.quiet = true })
 	var err error
 	for range 30 {
-		time.Sleep(10 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(10 * time.Second)
 		w.locked(func() { err = w.unsettled() })
 		if err == nil {
 			return

@@ -132,7 +132,7 @@ func TestMessagesAreLimitedByCount(t *testing.T) {
 	t.Parallel()
 	r := newRoom()
 	add := func(name string, order int) (dropped []*Entry) {
-		e := &Entry{Record: model.Record{Name: name, Order: int64(order)}, SortKey: int64(order)}
+		e := &Entry{Name: name, Order: int64(order), SortKey: int64(order)}
 		e.ID = e.Record.ID()
 		r.put(e)
 		return r.trim(e)
@@ -155,8 +155,8 @@ func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
 	f := newFixture(t)
 	r := f.Room(firstRoom)
 	file := model.File{Name: "a", SHA256: strings.Repeat("a", model.SumDigits)}
-	first := &Entry{ID: model.Digest{1}, Record: model.Record{File: file}}
-	second := &Entry{ID: model.Digest{2}, Record: model.Record{File: file}}
+	first := &Entry{ID: model.Digest{1}, File: file}
+	second := &Entry{ID: model.Digest{2}, File: file}
 	r.put(second)
 	r.put(&Entry{ID: model.Digest{3}})
 	r.put(first)

@@ -50,7 +50,7 @@ type Who struct {
 
 // GuestNamed returns a guest of the host w.
 func (w Who) GuestNamed(id, name string) Who {
-	return Who{Address: Address{Node: w.Node, Guest: id}, Name: name, Host: w.Name, Member: w.Member, KeyTag: w.KeyTag}
+	return Who{Node: w.Node, Guest: id, Name: name, Host: w.Name, Member: w.Member, KeyTag: w.KeyTag}
 }
 
 // String returns the name with ✓ before authenticated parts and ~ before doubtful ones, as in "✓ann",

@@ -53,7 +53,7 @@ func TestNamesThatImitateTheTranscriptAreQuoted(t *testing.T) {
 	} {
 		check.Equal(t, "shown", QuoteName(name), `"`+cmp.Or(want, name)+`"`)
 	}
-	guest := Who{Address: Address{Guest: miaID}, Name: "a:", Host: "b): hi"}
+	guest := Who{Guest: miaID, Name: "a:", Host: "b): hi"}
 	check.Equal(t, "guest", guest.String(), `"a:" (guest of "b): hi")`)
 	guest.Doubtful = true
 	check.Equal(t, "doubtful guest", guest.String(), `~"a:" (guest of ~"b): hi")`)

@@ -28,7 +28,7 @@ var (
 )
 
 func whisper(from, to model.Address) *history.Entry {
-	return &history.Entry{Record: model.Record{From: from, To: to}}
+	return &history.Entry{From: from, To: to}
 }
 
 func TestLimits(t *testing.T) {

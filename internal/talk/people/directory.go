@@ -43,7 +43,7 @@ type Peer struct {
 
 // Who returns the host of the peer.
 func (p *Peer) Who() model.Who {
-	return model.Who{Address: model.Address{Node: p.ID}, Name: cmp.Or(p.nick, p.NodeName), Member: p.Member, KeyTag: p.keyTag}
+	return model.Who{Node: p.ID, Name: cmp.Or(p.nick, p.NodeName), Member: p.Member, KeyTag: p.keyTag}
 }
 
 // Guests returns the guests in its latest presence. The caller must not modify the slice.

@@ -20,8 +20,8 @@ func TestOneVoterCannotForceAnEpochThatTheOthersReject(t *testing.T) {
 		now := c.Next()
 		c.Tick(now)
 		polls := c.Asks()
-		c.Answered(now, polls[0], now, State{Kept: Kept{Highest: test.first}}, true)
-		c.Answered(now, polls[1], now, State{Kept: Kept{Highest: test.second}}, true)
+		c.Answered(now, polls[0], now, State{Highest: test.first}, true)
+		c.Answered(now, polls[1], now, State{Highest: test.second}, true)
 		if asks := c.Asks(); len(asks) == 0 || asks[0].Verb != Take || asks[0].Epoch != test.want {
 			t.Errorf("after reports of %d and %d: got %v, want to take epoch %d", test.first, test.second, asks, test.want)
 		}

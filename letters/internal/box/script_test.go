@@ -220,7 +220,7 @@ func offset(wall Millis) time.Duration { return time.Duration(wall-epoch) * time
 
 func (s *script) insert(chain string, l *enginetest.Line) string {
 	s.view.Newest++
-	r := &row{chain: chain, Letter: Letter{Seq: s.view.Newest, Key: fmt.Sprint(s.view.Newest), To: receiverOf(l), Service: l.Word()}}
+	r := &row{chain: chain, Seq: s.view.Newest, Key: fmt.Sprint(s.view.Newest), To: receiverOf(l), Service: l.Word()}
 	switch l.Word() {
 	case "large":
 		r.Size = largeThreshold + 1

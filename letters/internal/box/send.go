@@ -227,8 +227,7 @@ func (e *Engine) Answered(seq int64, answer []byte, err error) {
 
 // describe returns only the receiver's failure if it responded, and the whole error otherwise.
 func describe(err error) string {
-	var f *engine.Failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*engine.Failure](err); ok {
 		return f.Error()
 	}
 	return err.Error()

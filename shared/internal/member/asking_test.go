@@ -91,7 +91,7 @@ func TestWhichCallsNeedPolling(t *testing.T) {
 		member member
 		want   bool
 	}{{false, member{responds: true}, true}, {true, member{}, true}, {true, member{responds: true}, false}, {true, member{listens: true}, false}} {
-		call := Call{member: &c.member, progress: progress{silent: c.silent}}
+		call := Call{member: &c.member, silent: c.silent}
 		check.Equal(t, fmt.Sprint("case ", i), call.needsPoll(), c.want)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -27,7 +26,7 @@ func slowSource(_ context.Context, f *store.Filter) (store.Page, error) {
 		if n%1000 == 0 {
 			text = fmt.Sprint("status=500 n", n)
 		}
-		page.Entries = append(page.Entries, store.Entry{Place: store.Cursor{At: n}, Record: zrelog.Record{Time: n, Text: text}})
+		page.Entries = append(page.Entries, store.Entry{Place: store.Cursor{At: n}, Time: n, Text: text})
 	}
 	return page, nil
 }

@@ -45,7 +45,7 @@ func parseDSN(dsn string) (*pgxpool.Config, error) {
 	if err == nil {
 		return cfg, nil
 	}
-	if file := (*fs.PathError)(nil); errors.As(err, &file) {
+	if file, ok := errors.AsType[*fs.PathError](err); ok {
 		return nil, fmt.Errorf("postgres: cannot read a file named in the DSN: %w", file)
 	}
 	reason := err.Error()

@@ -140,7 +140,7 @@ func (s *Store) wrapError(err error) error {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return err
 	}
-	if e := (*pgconn.PgError)(nil); errors.As(err, &e) && errorsByState[e.Code] != nil {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok && errorsByState[e.Code] != nil {
 		return fmt.Errorf("postgres: %w (%w)", errorsByState[e.Code], err)
 	}
 	if strings.HasPrefix(err.Error(), "postgres: ") {

@@ -65,7 +65,7 @@ func (r *Relay) finishDial(ctx context.Context, w *relayConn, eps []zre.Endpoint
 
 // dialFailure returns why a hub cannot be reached. The engine's note identifies the hub.
 func dialFailure(err error) string {
-	if dial := (*link.DialError)(nil); errors.As(err, &dial) && len(dial.Causes) == 1 {
+	if dial, ok := errors.AsType[*link.DialError](err); ok && len(dial.Causes) == 1 {
 		err = dial.Causes[0].Err
 	}
 	return err.Error()

@@ -11,7 +11,7 @@ import (
 
 func TestOnlyAnAuthorHasAnIdentity(t *testing.T) {
 	ann := talk.Who{Name: "ann", Member: "ann"}
-	guest := talk.Who{Address: talk.Address{Guest: "1234"}, Name: "Mia", Host: "ann", Member: "ann"}
+	guest := talk.Who{Guest: "1234", Name: "Mia", Host: "ann", Member: "ann"}
 	for _, tt := range []struct {
 		message talk.Message
 		ends    string

@@ -45,7 +45,7 @@ type windowModel struct {
 
 func newWindowModel(core *talk.Chat, st *Style, f *feed, complete Completer, lines chan<- Input) *windowModel {
 	m := &windowModel{talk: core, style: st, feed: f, complete: complete, lines: lines, width: 80, height: 24, input: newInputLine()}
-	m.conversation = conversation{layout: layout{style: st}, talk: core, feed: f, started: time.Now()}
+	m.conversation = conversation{style: st, talk: core, feed: f, started: time.Now()}
 	return m
 }
 

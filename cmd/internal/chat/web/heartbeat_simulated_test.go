@@ -43,7 +43,7 @@ func pipeSocket(t *testing.T) (*socket, *websocket.Conn) {
 		conn.CloseNow()
 		u.accepted.CloseNow()
 	})
-	return &socket{login: login{guest: new(guest)}, conn: u.accepted, events: new(talk.Watcher)}, conn
+	return &socket{guest: new(guest), conn: u.accepted, events: new(talk.Watcher)}, conn
 }
 
 func TestHeartbeatsKeepAPageConnectedUntilTheyStop(t *testing.T) {

@@ -141,7 +141,7 @@ func connect(t *testing.T, s *Server) (*socket, *page) {
 	t.Cleanup(server.Close)
 	conn, _, err := (&browser{t: t, client: server.Client(), origin: server.URL}).dial(server.URL)
 	check.NoError(t, err)
-	c := &socket{server: s, login: login{guest: newGuest(seat), access: t.Context()}, conn: <-accepted, events: events}
+	c := &socket{server: s, guest: newGuest(seat), access: t.Context(), conn: <-accepted, events: events}
 	t.Cleanup(func() { c.conn.CloseNow() })
 	return c, &page{t: t, conn: conn}
 }

@@ -39,7 +39,7 @@ func TestControlsAreShownAndScriptsAreKept(t *testing.T) {
 
 func TestEveryTextFromAPeerIsEscaped(t *testing.T) {
 	const override = "\u202e"
-	who := talk.Who{Address: talk.Address{Guest: "1"}, Name: override, Host: override}
+	who := talk.Who{Guest: "1", Name: override, Host: override}
 	v := viewMessage(talk.Message{From: who, To: who, Text: override, Reason: override, File: talk.File{Name: "../" + override}})
 	for i, got := range []string{v.From.Name, v.To.Name, strings.TrimPrefix(v.From.Note, "guest of "), v.Text, v.Reason, v.File.Name} {
 		check.Equal(t, fmt.Sprint("field ", i), got, `\u202e`)

@@ -101,7 +101,7 @@ func (p *Parser) Release() {
 
 // parse converts a line, or reports false if it is only the envelope of a blank line.
 func (p *Parser) parse(line string, now time.Time) (part, bool) {
-	next := part{Record: Record{Time: now, Level: p.Level, Text: storable(line), Attrs: p.Attrs}, stream: plainStream}
+	next := part{Time: now, Level: p.Level, Text: storable(line), Attrs: p.Attrs, stream: plainStream}
 	next.isTruncated = len(line) > MaxLine
 	e := p.unpack(&next)
 	next.stream = cmp.Or(e.stream, plainStream)

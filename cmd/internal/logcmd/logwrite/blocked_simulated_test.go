@@ -147,7 +147,7 @@ func runWriter(lan *zyretest.LAN, wait time.Duration, run func(context.Context, 
 		defer node.Close(ctx)
 		reporter := zrelog.Attach(node, zrelog.Options{})
 		defer reporter.Close()
-		result <- run(ctx, &writer{delivery: delivery{node: node, reporter: reporter, wait: wait, warnings: warnings{stderr: new(hosttest.Buffer)}}})
+		result <- run(ctx, &writer{node: node, reporter: reporter, wait: wait, stderr: new(hosttest.Buffer)})
 		return nil
 	}), result
 }

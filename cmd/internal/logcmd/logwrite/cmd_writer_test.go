@@ -22,7 +22,7 @@ func writerWithoutCollector(t *testing.T) *writer {
 	node := zyretest.Start(t, zyre.Config{})
 	reporter := zrelog.Attach(node, zrelog.Options{})
 	t.Cleanup(func() { reporter.Close() })
-	return &writer{delivery: delivery{node: node, reporter: reporter, warnings: warnings{stderr: io.Discard}}, level: zrelog.Error, attrs: map[string]any{"key": "value"}}
+	return &writer{node: node, reporter: reporter, stderr: io.Discard, level: zrelog.Error, attrs: map[string]any{"key": "value"}}
 }
 
 func TestCopyStopConditions(t *testing.T) {

@@ -29,7 +29,7 @@ var ErrNoCollector = errors.New("no collector was found")
 // collectors that the node knows of, or may be connecting to, and warns on stderr about those that it leaves out.
 // wait is how long a collector may take to appear. It counts from since.
 func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) error {
-	d := delivery{node: node, reporter: reporter, wait: wait - time.Since(since), warnings: warnings{stderr: stderr}, buffer: newBuffer()}
+	d := delivery{node: node, reporter: reporter, wait: wait - time.Since(since), stderr: stderr, buffer: newBuffer()}
 	d.late = lateCollectors{since: since, wait: wait}
 	d.buffer.add(max(hooks.Of(reporter).Progress().LastLine, 1), 0) // Options.Level may have omitted all lines.
 	ended := make(chan struct{})

@@ -66,7 +66,7 @@ func startPipeline(lan *zyretest.LAN, wait time.Duration, requireStore bool) *pi
 		reporter := zrelog.Attach(node, zrelog.Options{Records: 64}) // Only holding keeps more lines.
 		defer reporter.Close()
 		defer r.Close()
-		w := writer{delivery: delivery{node: node, reporter: reporter, wait: wait, awaitsStore: requireStore, warnings: warnings{stderr: &p.stderr}}}
+		w := writer{node: node, reporter: reporter, wait: wait, awaitsStore: requireStore, stderr: &p.stderr}
 		p.result <- w.copy(signaled, r)
 		return nil
 	})
@@ -305,7 +305,7 @@ func TestACollectorThatKeepsReconnectingTimesOut(t *testing.T) {
 		lan.Host("writer", func(ctx context.Context, _ string) error {
 			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 			defer node.Close(ctx)
-			d := delivery{node: node, warnings: warnings{stderr: &stderr}, latest: situation{input: inputEnded, last: 1}}
+			d := delivery{node: node, stderr: &stderr, latest: situation{input: inputEnded, last: 1}}
 			var err error
 			for i := 0; i < 100 && err == nil; i++ {
 				d.track(nil)

@@ -48,7 +48,7 @@ func addParsingWriter(copyCtx context.Context, lan *zyretest.LAN) (input io.Writ
 		defer node.Close(ctx)
 		reporter := zrelog.Attach(node, zrelog.Options{Status: -1})
 		defer reporter.Close()
-		out := &writer{delivery: delivery{node: node, reporter: reporter, wait: 10 * time.Second, warnings: warnings{stderr: io.Discard}}, level: zrelog.Info}
+		out := &writer{node: node, reporter: reporter, wait: 10 * time.Second, stderr: io.Discard, level: zrelog.Info}
 		done <- newParsingWriter(out).copy(copyCtx, r)
 		return nil
 	})

@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -64,9 +63,9 @@ func TestOneWarningNamesACollectorThatCannotFileLateLines(t *testing.T) {
 	w.out.stderr = &stderr
 	w.out.buffer = newBuffer()
 	s := situation{recipients: []*recipient{
-		{name: "tail", LogCollector: hooks.LogCollector{IsTail: true}},
-		{name: "current", LogCollector: hooks.LogCollector{SendsAcks: true, CanFile: true}},
-		{name: "outdated", LogCollector: hooks.LogCollector{SendsAcks: true}},
+		{name: "tail", IsTail: true},
+		{name: "current", SendsAcks: true, CanFile: true},
+		{name: "outdated", SendsAcks: true},
 	}}
 	write := func(age time.Duration) string {
 		now := time.Now()

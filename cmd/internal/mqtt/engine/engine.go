@@ -184,7 +184,7 @@ func (e *Engine) FromBroker(in Incoming) {
 	if !in.IsImport || in.State != "" || e.isCopy(in) {
 		return
 	}
-	m := queued{Message: Message{Topic: in.Topic, Payload: in.Payload}, exporter: in.Bridge, prefix: in.Prefix}
+	m := queued{Topic: in.Topic, Payload: in.Payload, exporter: in.Bridge, prefix: in.Prefix}
 	m.IsValue = in.Retain && matchesAny(e.cfg.ImportRetained, in.Topic)
 	m.Retain = m.IsValue
 	if in.Retain {

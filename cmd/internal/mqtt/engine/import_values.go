@@ -167,7 +167,7 @@ func (e *Engine) finishResync(now mono.Time) {
 
 // clearImport clears a value on the mesh, because the broker no longer has it.
 func (e *Engine) clearImport(topic string) {
-	empty := queued{Message: Message{Topic: topic, Retain: true, IsValue: true}}
+	empty := queued{Topic: topic, Retain: true, IsValue: true}
 	e.bufferValue(&e.imports, Import, e.remember(&e.imports.values, empty))
 }
 

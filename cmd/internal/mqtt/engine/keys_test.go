@@ -17,7 +17,7 @@ func TestVersionText(t *testing.T) {
 func TestAnAbsentKeyIsClearedOnlyOnceItIsKnownToBeRemoved(t *testing.T) {
 	h := started(t)
 	stored := Version{Stamp: 7}
-	h.FromBroker(Incoming{Message: Message{Topic: "m/a/b", Payload: []byte("1"), Retain: true, Version: stored}, Bridge: "EARLIER", State: "zyre"})
+	h.FromBroker(Incoming{Topic: "m/a/b", Payload: []byte("1"), Retain: true, Version: stored, Bridge: "EARLIER", State: "zyre"})
 	isKnown := false
 	h.MapOpened("m", func(key string, v Version) bool { return isKnown && key == "a/b" && v == stored })
 	h.pass(time.Hour)

@@ -138,7 +138,7 @@ func (e *Engine) Drop(direction Direction, topic, reason string, count int) {
 	}
 	if i < 0 {
 		i = len(e.drops)
-		e.drops = append(e.drops, &dropCounter{Drop: Drop{Direction: direction, Reason: reason}})
+		e.drops = append(e.drops, &dropCounter{Direction: direction, Reason: reason})
 	}
 	e.drops[i].Count += count
 	e.drops[i].Topic = topic

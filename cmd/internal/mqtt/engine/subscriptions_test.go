@@ -12,7 +12,7 @@ func TestSubscriptions(t *testing.T) {
 		{"a/+/x c a/b/#", "[{a/+/x []} {c []} {a/b/# []}]", "[{c []} {a/+/# [a/+/x a/b/#]}]"},
 		{"# $SYS/a", "[{# []} {$SYS/a []}]", "[{# []} {$SYS/a []}]"},
 	} {
-		e := New(Config{Profile: Profile{Import: strings.Fields(c.imports)}})
+		e := New(Config{Import: strings.Fields(c.imports)})
 		equal(t, []string{describe(e.Subscriptions(true)), describe(e.Subscriptions(false))}, c.withIdentifiers, c.without)
 	}
 }
@@ -22,13 +22,13 @@ func describe(subscriptions []Subscription) string {
 }
 
 func TestOnlyFiltersForValuesAskForStoredMessages(t *testing.T) {
-	e := New(Config{Profile: Profile{Import: []string{"a/#", "b/x", "c"}, ImportRetained: []string{"a/x", "b/+", "+/y", "c"}}})
+	e := New(Config{Import: []string{"a/#", "b/x", "c"}, ImportRetained: []string{"a/x", "b/+", "+/y", "c"}})
 	const want = "[{a/# []} {a/x [] stored} {b/+ [] stored} {+/y [] stored} {c [] stored}]"
 	equal(t, []string{describe(e.Subscriptions(true)), describe(e.Subscriptions(false))}, want, want)
 }
 
 func TestStateFilters(t *testing.T) {
-	e := New(Config{Prefix: "zyre", Profile: Profile{Import: []string{"a/#", "a/b"}, Maps: []string{"a", "b"}}})
+	e := New(Config{Prefix: "zyre", Import: []string{"a/#", "a/b"}, Maps: []string{"a", "b"}})
 	equal(t, e.StateFilters(), "zyre/#", "a/+/#", "b/#")
 	equal(t, []bool{e.IsStateTopic("b/x"), e.IsStateTopic("c/x")}, true, false)
 }

@@ -54,11 +54,11 @@ func TestALabelStaysWithItsContent(t *testing.T) {
 		{"a new label", OrderRequest{Slot: offer, SHA256: "2", Label: "v2"}, "v2", false},
 		{"no label", OrderRequest{Slot: offer, SHA256: "3"}, "", false},
 		{"the label before the last", OrderRequest{Slot: offer, SHA256: "3", Label: "v1"}, "", true},
-		{"a moved file", OrderRequest{Slot: Slot{Name: "fw", Source: "/new/fw"}, SHA256: "3", Label: "v2"}, "", true},
+		{"a moved file", OrderRequest{Name: "fw", Source: "/new/fw", SHA256: "3", Label: "v2"}, "", true},
 		{"a rollback", OrderRequest{Slot: offer, SHA256: "1", Label: "v1"}, "v1", false},
-		{"another role", OrderRequest{Slot: Slot{Name: "fw", Role: "lamp", Source: "/lamp"}, SHA256: "4", Label: "v1"}, "v1", false},
-		{"another name", OrderRequest{Slot: Slot{Name: "app", Source: "/app"}, SHA256: "5", Label: "v1"}, "v1", false},
-		{"an explicit publication", OrderRequest{Slot: Slot{Name: "fw"}, SHA256: "6", Label: "v1", IsExplicit: true}, "v1", true},
+		{"another role", OrderRequest{Name: "fw", Role: "lamp", Source: "/lamp", SHA256: "4", Label: "v1"}, "v1", false},
+		{"another name", OrderRequest{Name: "app", Source: "/app", SHA256: "5", Label: "v1"}, "v1", false},
+		{"an explicit publication", OrderRequest{Name: "fw", SHA256: "6", Label: "v1", IsExplicit: true}, "v1", true},
 		{"an offer of that content", OrderRequest{Slot: offer, SHA256: "6", Label: "v1"}, "v1", false},
 	} {
 		var ledger Ledger

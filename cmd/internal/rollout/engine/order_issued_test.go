@@ -50,7 +50,7 @@ func TestALedgerThatWasNeverRestoredHasForgottenNothing(t *testing.T) {
 
 func TestAChangedFileReplacesAHotfixThatAnEarlierReleaseHasTrimmed(t *testing.T) {
 	slot := Slot{Name: "fw", Source: "/fw"}
-	l := Ledger{Origin: "A", Counter: 3, Entries: []LedgerEntry{{Slot: slot, SHA256: "1", Offer: Offer{Stamp: "A:1"}}}}
+	l := Ledger{Origin: "A", Counter: 3, Entries: []LedgerEntry{{Slot: slot, SHA256: "1", Stamp: "A:1"}}}
 	offer := l.Issue([]OrderRequest{{Slot: slot, SHA256: "2"}})[0].Offer
 	check.NoError(t, Record{SHA256: "hotfix", Stamp: "A:2", Seen: "A:2"}.checkNumbered("2", &offer))
 }
@@ -74,7 +74,7 @@ func TestIssuedAtItsLimit(t *testing.T) {
 func TestAFalseHistoryDoesNotBlockAnotherRole(t *testing.T) {
 	l := Ledger{Origin: "A"}
 	publish := func(role, source, digest string) LedgerEntry {
-		return l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Role: role, Source: source}, SHA256: digest, IsExplicit: source == ""}})[0]
+		return l.Issue([]OrderRequest{{Name: "fw", Role: role, Source: source, SHA256: digest, IsExplicit: source == ""}})[0]
 	}
 	publish("lamp", "", "1")
 	honest := check.Must(Record{}.Accept("2", new(publish("lamp", "", "2").Offer), Source{}))

@@ -5,7 +5,7 @@ import "testing"
 func TestAReceiverCannotBlockLaterPublications(t *testing.T) {
 	ledger := Ledger{Origin: "DESK"}
 	publish := func(digest string) LedgerEntry {
-		return ledger.Issue([]OrderRequest{{Slot: Slot{Name: "firmware"}, SHA256: digest, IsExplicit: true}})[0]
+		return ledger.Issue([]OrderRequest{{Name: "firmware", SHA256: digest, IsExplicit: true}})[0]
 	}
 	first := publish("one")
 	first.Learn("DESK:18446744073709551615")

@@ -164,7 +164,7 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 		}
 	}
 	history, past := summarize(known)
-	entry := LedgerEntry{Slot: r.Slot, SHA256: r.SHA256, Offer: Offer{Stamp: next, After: history, Fresh: true}, Past: joinLast(past, maxPast)}
+	entry := LedgerEntry{Slot: r.Slot, SHA256: r.SHA256, Stamp: next, After: history, Fresh: true, Past: joinLast(past, maxPast)}
 	isNewContent := !slices.Contains(past, short(r.SHA256))
 	knowsNothingElse := len(known) == 1 && len(past) == 1 && !isNewContent
 	switch {

@@ -59,9 +59,9 @@ func TestSixteenReplacedVersionsAreRemembered(t *testing.T) {
 
 func TestOneOffPublicationsDoNotDisplaceStandingOffers(t *testing.T) {
 	ledger := Ledger{Origin: "A"}
-	requests := []OrderRequest{{Slot: Slot{Name: "fw", Source: "/fw"}}}
+	requests := []OrderRequest{{Name: "fw", Source: "/fw"}}
 	for i := range 1025 {
-		requests = append(requests, OrderRequest{Slot: Slot{Name: strconv.Itoa(i)}, IsExplicit: true})
+		requests = append(requests, OrderRequest{Name: strconv.Itoa(i), IsExplicit: true})
 	}
 	ledger.Issue(requests)
 	if e := ledger.Entries; len(e) != 1025 || e[0].Name != "fw" || e[1].Name != "1" {

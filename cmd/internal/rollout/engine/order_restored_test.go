@@ -9,15 +9,15 @@ import (
 
 func TestOnlyAnotherHostsPublicationIsContinued(t *testing.T) {
 	for u, want := range map[Update]Stamp{
-		{Seen: "A:4 B:2", Since: "A:2"}:                      "A:2",
-		{Seen: "A:4 B:2", Since: "A:5"}:                      UnknownStamp,
-		{Seen: "A:4 B:2", Since: "B:1"}:                      UnknownStamp,
-		{Seen: "A:4 B:2", Since: "A"}:                        UnknownStamp,
-		{Seen: "A:4 B:2"}:                                    UnknownStamp,
-		{Seen: "C:1 A:4 B:2", Result: Result{Earlier: true}}: UnknownStamp,
-		{Since: "A:2"}:                                       "",
+		{Seen: "A:4 B:2", Since: "A:2"}:      "A:2",
+		{Seen: "A:4 B:2", Since: "A:5"}:      UnknownStamp,
+		{Seen: "A:4 B:2", Since: "B:1"}:      UnknownStamp,
+		{Seen: "A:4 B:2", Since: "A"}:        UnknownStamp,
+		{Seen: "A:4 B:2"}:                    UnknownStamp,
+		{Seen: "C:1 A:4 B:2", Earlier: true}: UnknownStamp,
+		{Since: "A:2"}:                       "",
 	} {
-		entry := LedgerEntry{Offer: Offer{Stamp: "B:2"}}
+		entry := LedgerEntry{Stamp: "B:2"}
 		entry.LearnSource(&u)
 		check.Equal(t, fmt.Sprint(u), entry.Continues, want)
 	}
@@ -25,8 +25,8 @@ func TestOnlyAnotherHostsPublicationIsContinued(t *testing.T) {
 
 func TestNeitherALargeTreeNorAFalseReportMakesAHotfixLookForgotten(t *testing.T) {
 	l := Ledger{Origin: "A"}
-	offer := &l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Source: "/fw"}, SHA256: "1"}})[0]
-	l.Issue([]OrderRequest{{Slot: Slot{Name: "fw"}, SHA256: "2", IsExplicit: true}})
+	offer := &l.Issue([]OrderRequest{{Name: "fw", Source: "/fw", SHA256: "1"}})[0]
+	l.Issue([]OrderRequest{{Name: "fw", SHA256: "2", IsExplicit: true}})
 	tree := make([]OrderRequest, maxOneOff)
 	for i := range tree {
 		tree[i].Name = fmt.Sprint(i)
@@ -43,7 +43,7 @@ func TestARestartedOfferIsNumberedAfterItsOwnTreeOnly(t *testing.T) {
 	l := Ledger{Origin: "A"}
 	var last Stamp
 	for i, name := range []string{"fw", "FW/part", "cfg", "fw"} {
-		last = l.Issue([]OrderRequest{{Slot: Slot{Name: name, Source: "/" + name}, SHA256: fmt.Sprint(i)}})[0].Stamp
+		last = l.Issue([]OrderRequest{{Name: name, Source: "/" + name, SHA256: fmt.Sprint(i)}})[0].Stamp
 	}
 	check.Equal(t, "the stamp", last, "A:3")
 }
@@ -59,7 +59,7 @@ func TestARestoredLedgerReplacesNoVersionInAStoredRecord(t *testing.T) {
 		l := Ledger{Origin: "A"}
 		l.Issue([]OrderRequest{{Slot: slot, SHA256: "1"}})
 		for range 5 { // After the restore, other files take the counter past the forgotten numbers.
-			l.Issue([]OrderRequest{{Slot: Slot{Name: "cfg"}, SHA256: "c", IsExplicit: true}})
+			l.Issue([]OrderRequest{{Name: "cfg", SHA256: "c", IsExplicit: true}})
 		}
 		fromLaterBackup := l.Issue([]OrderRequest{{Slot: slot, SHA256: "2"}})[0]
 		check.Equal(t, name, r.checkNumbered("2", &fromLaterBackup.Offer), ErrSuperseded)

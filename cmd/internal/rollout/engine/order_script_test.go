@@ -61,7 +61,7 @@ func (s *orderScript) do(l *enginetest.Line) string {
 }
 
 func (s *orderScript) publish(name string, l *enginetest.Line) string {
-	r := OrderRequest{Slot: Slot{Name: "fw"}, SHA256: l.Word(), IsExplicit: true}
+	r := OrderRequest{Name: "fw", SHA256: l.Word(), IsExplicit: true}
 	host := l.After("on").Word()
 	if l.Accept("stay") {
 		r.Source = l.Word()

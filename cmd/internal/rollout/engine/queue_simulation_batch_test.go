@@ -66,7 +66,7 @@ func newFleet(w *world) *fleet {
 	f.cfg.MemberName = func(curve.Key) string { return "" }
 	for i := range 8 {
 		m := &member{simDevice: newSimDevice(w), forgets: w.oneIn(8), bricks: f.isBad && w.oneIn(3), hasFixedID: w.oneIn(3)}
-		m.peer = Peer{Identity: Identity{ID: zre.ID{1, byte(i)}}, Name: fmt.Sprint("d", i), Kind: Runs, IsReady: true}
+		m.peer = Peer{ID: zre.ID{1, byte(i)}, Name: fmt.Sprint("d", i), Kind: Runs, IsReady: true}
 		m.peer.Claim = m.peer.Name
 		m.backAt = pick(w, []int{0, 0, 0, 200})
 		f.members = append(f.members, m)

@@ -163,7 +163,7 @@ func (w *world) newAct() *act {
 }
 
 func (w *world) start(h *simHost, a *act, isStanding, isExplicit bool) *process {
-	request := OrderRequest{Slot: Slot{Name: "fw"}, SHA256: a.version, IsExplicit: isExplicit}
+	request := OrderRequest{Name: "fw", SHA256: a.version, IsExplicit: isExplicit}
 	if isStanding {
 		request.Source = "/fw"
 	}

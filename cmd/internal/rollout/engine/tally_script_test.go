@@ -96,7 +96,7 @@ func (s *tallyScript) do(l *enginetest.Line) {
 		s.engine.Begin(s.now)
 	case "expect":
 		var devices []Device
-		for _, name := range strings.Fields(l.Rest()) {
+		for name := range strings.FieldsSeq(l.Rest()) {
 			selector := Selector{Claim: name}
 			name, member, hasKey := strings.Cut(name, ":")
 			if hasKey {

@@ -72,7 +72,7 @@ func TestTrail(t *testing.T) {
 func TestATrailKeepsTheFactoryVersionAndTheFirmwareAtItsLimits(t *testing.T) {
 	trail := Trail{Before: "factory", Running: "first", HasLeft: true} // as release 0.7.0 stores it
 	install := func(name string, number int, running string) {
-		trail.Observe([]Item{{File: File{Name: name, SHA256: fmt.Sprint(number)}, State: OK}}, true, running)
+		trail.Observe([]Item{{Name: name, SHA256: fmt.Sprint(number), State: OK}}, true, running)
 	}
 	for i := range 21 {
 		install("fw", i, fmt.Sprint(i))

@@ -39,7 +39,7 @@ func Quote(words ...string) string {
 // quoteCharacters returns word as it must appear between single quotes.
 func quoteCharacters(word string) string {
 	var text strings.Builder
-	for _, character := range strings.Split(word, "") {
+	for character := range strings.SplitSeq(word, "") {
 		switch {
 		case character == "'":
 			text.WriteString(`'\''`)

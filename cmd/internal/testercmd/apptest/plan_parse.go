@@ -64,7 +64,7 @@ type planParser struct {
 }
 
 func parsePlan(text string, hosts int, duration time.Duration) (*Plan, error) {
-	p := planParser{Plan: Plan{Hosts: hosts, Duration: duration}}
+	p := planParser{Hosts: hosts, Duration: duration}
 	for line := range strings.Lines(text) {
 		p.line++
 		if err := p.parseLine(line); err != nil {

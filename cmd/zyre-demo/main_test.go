@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,12 +50,19 @@ func TestExitCodes(t *testing.T) {
 
 // The program is the first one that a newcomer compiles.
 func TestLinksOnlyWhatTheDemoNeeds(t *testing.T) {
-	const maxPackages = 300 // of which net/http brings 54
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", ".").Output()
+	const maxPackages = 114
+	base := dependencies(t, "net/http", "encoding/json") // each release of Go divides them differently
+	packages := slices.DeleteFunc(dependencies(t, "."), func(name string) bool { return slices.Contains(base, name) })
+	if len(packages) > maxPackages {
+		t.Errorf("%d packages besides those of HTTP and JSON, want at most %d: %s", len(packages), maxPackages, packages)
+	}
+}
+
+func dependencies(t *testing.T, packages ...string) []string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "go", append([]string{"list", "-deps"}, packages...)...).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if packages := strings.Fields(string(out)); len(packages) > maxPackages {
-		t.Errorf("%d packages, want at most %d: %s", len(packages), maxPackages, packages)
-	}
+	return strings.Fields(string(out))
 }

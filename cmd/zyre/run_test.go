@@ -26,7 +26,7 @@ var wrongUsage = []struct {
 	{"listen --frobnicate", "unknown flag"},
 	{"listen extra", "zyre: listen takes no arguments"},
 	{"listen --for soon", `--for "soon": expected a duration such as 10s`},
-	{"listen --port soon", `--port "soon": expected a number`},
+	{"listen --port soon", `--port "soon": must be an integer`},
 	{"shoot CHAT hello --wait 3s", `did you mean "shout"?`},
 	{"whisper bob -x", "put -- before text"},
 	{"listen --interface lo --port -1 --swim nowhere", `--swim is "nowhere": expected host:port`},

@@ -29,13 +29,6 @@ func flagError(cmd *cobra.Command, err error) error {
 // badValue returns the error for the value of a flag or a variable.
 func badValue(value string, err error) error {
 	quoted := strconv.Quote(value) + ": "
-	if number, ok := errors.AsType[*strconv.NumError](err); ok {
-		expected := "expected a number"
-		if number.Func == "ParseBool" {
-			expected = "expected true or false (1 or 0)"
-		}
-		return errors.New(quoted + expected)
-	}
 	return errors.New(quoted + strings.TrimPrefix(err.Error(), quoted))
 }
 

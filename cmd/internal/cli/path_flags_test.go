@@ -53,7 +53,7 @@ func TestRelayAndNoReverse(t *testing.T) {
 		}
 	}
 	t.Setenv("ZYRE_RELAY", "gateway")
-	const want = `ZYRE_RELAY "gateway": expected true or false (1 or 0); it sets --relay`
+	const want = `ZYRE_RELAY "gateway": must be true or false; it sets --relay`
 	if _, err := configOf(t); err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

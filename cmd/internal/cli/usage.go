@@ -80,9 +80,24 @@ func usage(cmd *cobra.Command) error {
 
 // listFlags lists flags with their descriptions wrapped to the page, ignoring line breaks in the source.
 func listFlags(flags *pflag.FlagSet) string {
-	flags.VisitAll(func(f *pflag.Flag) { f.Usage = strings.Join(strings.Fields(f.Usage), " ") })
-	return flags.FlagUsagesWrapped(console.PageWidth)
+	listed := pflag.NewFlagSet("", pflag.ContinueOnError)
+	listed.SortFlags = false
+	flags.VisitAll(func(f *pflag.Flag) {
+		shown := *f
+		shown.Usage = strings.Join(strings.Fields(f.Usage), " ")
+		if f.Value.Type() == "bool" {
+			shown.Value = plainSwitch{f.Value}
+		}
+		listed.AddFlag(&shown)
+	})
+	return listed.FlagUsagesWrapped(console.PageWidth)
 }
+
+// plainSwitch makes pflag list a boolean flag as --json, and not as --json[=true|false].
+type plainSwitch struct{ pflag.Value }
+
+func (plainSwitch) Type() string     { return "boolfunc" }
+func (plainSwitch) IsBoolFlag() bool { return true }
 
 // splitFlags returns a command's own flags, and the mesh flags that are common or that its help mentions.
 func splitFlags(cmd *cobra.Command) (own, common *pflag.FlagSet) {

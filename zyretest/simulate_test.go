@@ -36,7 +36,7 @@ var badPrograms = map[string]struct {
 	"panic": {"host culprit, at 0.002 s: the program panicked: no pump", func(context.Context) error {
 		panic("no pump")
 	}},
-	"crash": {`"host": "culprit", "seed": "42"`, func(ctx context.Context) error {
+	"crash": {`{host: culprit, seed: 42`, func(ctx context.Context) error {
 		go func() { panic("no pump") }()
 		return nil
 	}},

@@ -14,7 +14,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "names=$(sed -n 's/^part_\([a-z_]*\)() .*/\1/p' .ci/run | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
@@ -32,14 +32,14 @@ jobs:
       image: golang:1.27-bookworm
       options: --privileged # tests make network namespaces
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # .ci/run compares with the commit of the last release
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 26
       # Most of the cache is the standard library, other modules and tools, so it is not saved for every commit.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             /var/cache/zyre-ci
@@ -64,8 +64,8 @@ jobs:
       CGO_ENABLED: "0"
       ZYRE_INTERFACE: lo
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.27"
       - run: go vet ./...

@@ -135,6 +135,7 @@ test("a young node has no past, and the collector says what it is", async (t) =>
 
 test("the search finds a node and what happened to it", async (t) => {
   const page = await open(t);
+  await page.waitForTimeout(3000); // earlier, dora would join the row of the previous arrivals, which only counts them
   const dora = node("dora", "--group", "RARE");
   await tile(page, "dora").waitFor();
   assert.equal(await page.getByText("zyre-chat").count(), 0, "the chat's own service is shown");

@@ -71,6 +71,9 @@ after(async () => {
 
 test("the window, a phone and a guest find every match, and a hit names its private conversation", async () => {
   await Promise.all(["ann", "bob", "cat", "dan"].map((name) => prints(eve, `${name} is here`)));
+  // A page that is still loading would open at the first unread invoice, and stay there.
+  eve.chat.stdin.write("Good morning\n");
+  await Promise.all([ann.page, annsPhone, mia].map((page) => sees(page, "Good morning")));
   eve.chat.stdin.write(`${invoices.join("\n")}\n/with ann,bob Who brings the cake?\n`);
   await button(ann.page.getByRole("navigation"), /^(bob, eve|eve, bob)/).waitFor();
   await Promise.all([ann.page, annsPhone, mia].map(async (page) => {

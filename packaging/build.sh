@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.1
 cyclonedx=github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 targets=(linux/amd64 linux/arm64 linux/arm linux/riscv64 linux/mips linux/mipsle windows/amd64 darwin/amd64 darwin/arm64 freebsd/amd64)
 (($# == 0)) || targets=("$@")

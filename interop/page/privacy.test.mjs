@@ -149,6 +149,7 @@ test("replies in a private conversation reach all members, and nobody else", asy
     for (const name of [partner, "bob"]) await page.getByRole("checkbox", { name: new RegExp(`^${name}`) }).check();
     await inspect(page, "new-private");
     await button(page, "Start with 2 people").click();
+    await page.getByRole("dialog").waitFor({ state: "detached" }); // until then, nothing can be typed
     await page.getByText("the network can read this").waitFor();
     await say(page, text);
     await row(page, text).getByText("delivered").waitFor();

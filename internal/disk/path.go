@@ -4,16 +4,28 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 )
 
-// RealPath returns the absolute path of a directory, with symbolic links resolved.
-func RealPath(dir string) (string, error) {
-	dir, err := filepath.EvalSymlinks(dir)
+// RealPath returns the absolute path of a file or directory, with symbolic links resolved. That includes the links
+// through which the working directory was entered.
+func RealPath(path string) (string, error) {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil || filepath.IsAbs(path) {
+		return path, err
+	}
+	if runtime.GOOS == "windows" {
+		path, err = filepath.Abs(path) // It may have only a drive, or only a root.
+	} else {
+		var dir string
+		dir, err = os.Getwd()
+		path = dir + "/" + path // Cleaning would drop "link/..", which is the parent of the link's target.
+	}
 	if err != nil {
 		return "", err
 	}
-	return filepath.Abs(dir)
+	return filepath.EvalSymlinks(path)
 }
 
 // ResolveExisting is like RealPath, but the last segments need not exist.

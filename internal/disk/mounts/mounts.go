@@ -43,8 +43,7 @@ type Watch struct {
 // If that record cannot be read, it returns an error along with a Watch that knows only the present ones.
 func Open(dir string) (w *Watch, err error) {
 	w = &Watch{isMounted: map[string]bool{}}
-	if real, linkErr := filepath.EvalSymlinks(dir); linkErr == nil && dir != "" {
-		real, _ = filepath.Abs(real) // without a working directory, nothing else works either
+	if real, linkErr := disk.RealPath(dir); linkErr == nil && dir != "" {
 		w.dir = strings.TrimSuffix(real, "/") + "/"
 		err = w.load()
 	}

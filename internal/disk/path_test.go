@@ -15,11 +15,11 @@ func TestRealPathResolvesTheLinksOfTheWorkingDirectory(t *testing.T) {
 		t.Skip("creating links needs a privilege")
 	}
 	top := check.Must(filepath.EvalSymlinks(t.TempDir()))
-	hosttest.WriteFile(t, filepath.Join(top, "disk/work/notes"), "")
-	hosttest.Symlink(t, "disk/work", filepath.Join(top, "work"))
-	t.Chdir(filepath.Join(top, "work")) // Like a shell, this puts the link into PWD.
-	for path, want := range map[string]string{".": "disk/work", "notes": "disk/work/notes", "..": "disk", "../work": "disk/work"} {
+	hosttest.WriteFile(t, filepath.Join(top, "disk/papers/notes"), "")
+	hosttest.Symlink(t, "disk/papers", filepath.Join(top, "papers"))
+	t.Chdir(filepath.Join(top, "papers")) // Like a shell, this puts the link into PWD.
+	for path, want := range map[string]string{".": "disk/papers", "notes": "disk/papers/notes", "..": "disk", "../papers": "disk/papers"} {
 		check.Equal(t, path, check.Must(disk.RealPath(path)), filepath.Join(top, want))
 	}
-	check.Equal(t, "a missing file", disk.ResolveExisting("new/file"), filepath.Join(top, "disk/work/new/file"))
+	check.Equal(t, "a missing file", disk.ResolveExisting("new/file"), filepath.Join(top, "disk/papers/new/file"))
 }

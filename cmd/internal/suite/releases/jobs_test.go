@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // TestFarmBetweenReleases has a worker that runs a, and a caller that runs b.
@@ -94,5 +96,23 @@ func TestRollOutBetweenReleases(t *testing.T) {
 		m.write("fw.bin", []byte("version 3;"))
 		m.start(a, append(publish, "--stay")...).Expect(fields{"type": "CONFIRMED", "device": "lamp", "command": true})
 		m.expectFile("installed", "version 1;version 2;version 1;version 3;")
+	})
+}
+
+// TestStoppedWorkersBetweenReleases has workers that run a, and a caller that runs b. The first attempt exits with 0
+// when its worker stops it, which must not count as a result.
+func TestStoppedWorkersBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		const job = `if mkdir taken; then trap 'exit 0' TERM; echo "$0 is busy" >first; sleep 60 & wait; fi; printf moved`
+		workers := map[string]*hosttest.Process{}
+		for _, name := range []string{"ann", "bob"} {
+			workers[name] = m.join(a, "serve", "job", "--drain=200ms", "--", "sh", "-c", job, name)
+		}
+		caller := m.start(b, "call", "job", "--each", "--idempotent", wait)
+		fmt.Fprintln(caller.In, "input")
+		m.awaitText("first", "is busy")
+		first := strings.Fields(string(check.Must(os.ReadFile(filepath.Join(m.dir, "first")))))[0]
+		workers[first].Signal(os.Interrupt)
+		m.endInput(caller, fields{"type": "ANSWER", "text": "moved"})
 	})
 }

@@ -36,8 +36,7 @@ func TestALogWithASpoolKeepsItsRecordsInAnUpgrade(t *testing.T) {
 	collector.Signal(os.Interrupt)
 	collector.Finish()
 	check.Equal(t, "the export after it", export(current, "log.db"), want)
-	refusal, _ := m.command(old, "log", "export", "--db=log.db").CombinedOutput()
-	check.Equal(t, "whether the release names the cause", strings.Contains(string(refusal), "later version"), true)
+	check.Equal(t, "the export after a fallback", export(old, "log.db"), want)
 }
 
 // killCollectorWithSpool leaves a log whose last line is only in its spool, and returns that line.

@@ -97,3 +97,58 @@ func TestAdoptionBetweenReleases(t *testing.T) {
 		check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "kept=same own=mine")
 	})
 }
+
+// TestMirrorChecksBetweenReleases has a receiver that runs a, and a publisher that runs b.
+func TestMirrorChecksBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		hosttest.WriteFiles(m.T, filepath.Join(m.dir, "app"), "edited", "kept")
+		m.join(a, "receive", "inbox", "--archive", "--name=nas")
+		mirror := []string{"publish", "app", "--mirror", "--expect=nas", wait}
+		m.start(b, mirror...).Finish()
+		m.start(b, append(mirror, "--check")...).Finish(fields{"type": "CHECKED", "ok": true})
+
+		m.write("inbox/app/edited", []byte("mine"))
+		difference := fields{"type": "DIFFERENCE", "file": "app/edited", "kind": "other-content"}
+		if err := m.start(b, append(mirror, "--check")...).Wait(difference, fields{"type": "CHECKED", "differences": 1}); err == nil {
+			m.Error("the check of a modified copy has succeeded")
+		}
+	})
+}
+
+// TestMirrorSourcesBetweenReleases has a receiver that runs a, and a publisher of two directories that runs b.
+func TestMirrorSourcesBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		for _, name := range []string{"first", "second"} {
+			hosttest.WriteFile(m.T, filepath.Join(m.dir, name, "app", name), "text")
+		}
+		m.join(a, "receive", "inbox", "--archive", "--name=nas")
+		m.start(b, "publish", "first/app", "--mirror", "--expect=nas", wait).Finish()
+		replace := []string{"publish", "second/app", "--mirror", "--expect=nas", wait}
+		if err := m.start(b, replace...).Wait(); err == nil {
+			m.Error("the mirror of another directory has succeeded")
+		}
+		check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "first=text")
+		m.start(b, append(replace, "--force")...).Finish()
+		check.Equal(m.T, "the inbox after --force", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "second=text")
+	})
+}
+
+// TestSendersBetweenReleases has a receiver that runs a, and two users that publish a private file with b.
+func TestSendersBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		m.join(a, "receive", "inbox", "--name=nas")
+		publish := func(user string, flags ...string) *hosttest.Process {
+			m.env = []string{"HOME=" + filepath.Join(m.dir, user)}
+			m.write("report", []byte(user))
+			return m.start(b, append([]string{"publish", "report", "--expect=nas", wait}, flags...)...)
+		}
+		publish("ann").Finish()
+		if err := publish("bob").Wait(); err == nil {
+			m.Error("another sender has replaced the file")
+		}
+		m.expectFile("inbox/report", "ann")
+		publish("bob", "--force").Finish()
+		m.expectFile("inbox/report", "bob")
+		check.Equal(m.T, "the mode", check.Must(os.Stat(filepath.Join(m.dir, "inbox/report"))).Mode(), 0o600)
+	})
+}

@@ -240,3 +240,14 @@ func TestLogWriteBetweenReleases(t *testing.T) {
 		export.Finish(fields{"text": "pump started"}, fields{"text": "pump stopped"})
 	})
 }
+
+// TestLateLinesBetweenReleases has a collector that runs a, and a writer that runs b.
+func TestLateLinesBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		m.join(a, "log", "collect", "--db=log.db")
+		line := fmt.Sprintf(`{"time":%q,"msg":"pump started"}`, time.Now().Add(-72*time.Hour).Format(time.RFC3339))
+		m.start(b, "log", "write", line, "--parse", "--original-time", wait).Finish()
+		export := m.command(a, "log", "export", "--db=log.db", "--since=96h", "--until=48h")
+		hosttest.Start(m.T, export).Finish(fields{"text": "pump started"})
+	})
+}

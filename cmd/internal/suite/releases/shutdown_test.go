@@ -23,6 +23,11 @@ func TestReleasesCallANodeThatShutsDown(t *testing.T) {
 		stops := meshtest.Attach(m.T, node)
 		answer := func(context.Context, *service.Request) ([]byte, error) { return []byte("stops"), nil }
 		check.Must(stops.Serve("users.get", answer))
+		node.OnShutdown("call all", func(context.Context) error {
+			out, err := m.command(old, "call", "users.get", "x", "--all", "--json", "--peer", node.Endpoints()[0], "--port=-1", wait).Output()
+			check.Equal(m.T, "whether --all includes it", strings.Contains(string(out), `"text":"stops"`), true)
+			return err
+		})
 		node.OnShutdown("call", func(context.Context) error {
 			out, err := m.command(old, "call", "users.get", "x", "--to", "stops", "--peer", node.Endpoints()[0], "--port=-1", "--wait", "1m").Output()
 			check.Equal(m.T, "response", strings.TrimSpace(string(out)), "stops")

@@ -86,8 +86,9 @@ type unit struct {
 }
 
 // startUnit runs the command of a unit with its environment, as systemd would.
-func (h *host) startUnit(g guide, name string, env ...string) *unit {
+func (h *host) startUnit(g guide, name string) *unit {
 	var command string
+	var env []string
 	for line := range strings.Lines(g.example(h.t, "/"+name+".service ")) {
 		switch key, value, _ := strings.Cut(strings.TrimSpace(line), "="); key {
 		case "ExecStart":

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/suite/compat"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -25,7 +24,6 @@ type fleet struct {
 	guide     guide
 	hosts     map[string]*host
 	hasRoster bool
-	deviceEnv []string         // what the operator has added to the devices' unit
 	receivers map[string]*unit // by device
 	gateway   *host
 	services  []*unit // of the gateway; the offer comes first
@@ -36,7 +34,7 @@ func TestAFleetUpgradesItself(t *testing.T) {
 	t.Parallel()
 	for name, setUp := range map[string]func(*fleet){
 		"with a roster":   (*fleet).enroll,
-		"in an open mesh": func(f *fleet) { f.dropRoster("ZYRE_INSECURE=true") },
+		"in an open mesh": (*fleet).dropRoster,
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t)
@@ -57,21 +55,6 @@ func TestAFleetUpgradesItself(t *testing.T) {
 			f.expectFlashed(patched, "1.1 2.0 2.1 2.2 2.2-hotfix 2.3")
 			f.expectFlashed(plain, "1.1 2.0 2.1 2.2 2.3")
 		})
-	}
-}
-
-func TestAnOpenFleetNeedsTheUpgradeStep(t *testing.T) {
-	compat.CheckStep(t, "../../../..", "ZYRE_INSECURE=true")
-	f := newFleet(t)
-	f.dropRoster()
-	f.powerOn()
-	f.offer("2.0", current)
-	f.reboot(patched, plain)
-	for name, receiver := range f.receivers {
-		check.Equal(t, "the exit code of "+name, receiver.exitCode(), 2)
-		if output := receiver.host.read(receiver.log); !strings.Contains(output, "--insecure") {
-			t.Errorf("%s does not explain its refusal:\n%s", name, output)
-		}
 	}
 }
 
@@ -115,11 +98,11 @@ func (f *fleet) enroll() {
 
 // dropRoster adapts the units to an open mesh, in which devices have only names. It also drops --overwrite, because
 // the install command alone must let several hosts publish.
-func (f *fleet) dropRoster(deviceEnv ...string) {
+func (f *fleet) dropRoster() {
 	f.guide = f.guide.with(f.T, "ZYRE_ROSTER=roster ", "").
+		with(f.T, "ZYRE_LEAF=true", "ZYRE_LEAF=true ZYRE_INSECURE=true").
 		with(f.T, "--role sensor --stay", "--expect "+patched+","+plain+" --stay").
 		with(f.T, "inbox --overwrite", `inbox --name "${HOME##*/}"`)
-	f.deviceEnv = deviceEnv
 }
 
 // powerOn starts all units, and completes a first roll-out with the released program.
@@ -147,7 +130,7 @@ func (f *fleet) boot(name string) {
 	device.write("booted", image)
 	device.write("firmware-version", version)
 	device.install(program)
-	f.receivers[name] = device.startUnit(f.guide, "zyre-receive", f.deviceEnv...)
+	f.receivers[name] = device.startUnit(f.guide, "zyre-receive")
 }
 
 // reboot waits until the install commands of the devices ask for a reboot, and performs it.

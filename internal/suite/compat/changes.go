@@ -18,7 +18,4 @@ type change struct {
 }
 
 // changes lists the promised names that were removed or changed since the last release. A release empties it.
-var changes = []change{
-	{GoNames, []string{"(Conn).Put"}, "The deprecated names of `link` and `node` are gone"},
-	{EnvAndFields, []string{"json cmd: left nodes"}, "no longer lists the nodes that caused a hint"},
-}
+var changes = []change{}

@@ -165,9 +165,6 @@ func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, is
 		return slices.Repeat([]mirror.Match{mirror.Undecided}, len(originals)), nil, err
 	}
 	matches, adopted, err = t.match(ctx, slices.Concat(earlier, originals), isLast)
-	if asksAgain := t.rights.makeTrees().hasIdentity.Load(); !asksAgain && len(earlier) > 0 {
-		t.listAgain(ctx) // Otherwise, release 0.9.0 would send the undecided files.
-	}
 	return matches[len(earlier):], adopted, err
 }
 

@@ -14,7 +14,6 @@ import (
 type neededFile struct {
 	peer zyre.ID
 	name string
-	done chan struct{} // if not nil, the subscription must be renewed regardless of name; closed when it has been dropped
 }
 
 // requestAgain has the sender send a file that was delivered and removed, unless it counts as installed.
@@ -25,19 +24,6 @@ func (b *inbox) requestAgain(ctx context.Context, name string) {
 	}
 }
 
-// listAgain makes the inbox tell the sender again which files it has. It returns once the old subscription is
-// closing, so that the caller can keep that from interrupting a transfer.
-func (b *inbox) listAgain(ctx context.Context) {
-	c, done := b.rights.c, make(chan struct{})
-	c.needed.Store(neededFile{peer: b.rights.peer.ID, done: done}, true)
-	c.recheckSoon()
-	select {
-	case <-done:
-	case <-ctx.Done():
-	case <-c.ctx.Done():
-	}
-}
-
 // dropStaleSubscriptions disconnects from the servers that were told that the inbox has a needed file.
 // FILEMQ cannot request a file in any other way than by subscribing again.
 func (c *Content) dropStaleSubscriptions() {
@@ -45,12 +31,9 @@ func (c *Content) dropStaleSubscriptions() {
 		c.needed.Delete(key)
 		needed := key.(neededFile)
 		for id, s := range c.publishers {
-			if _, wasListed := s.rights.consumed.Load(needed.name); (wasListed || needed.done != nil) && id.peer == needed.peer {
+			if _, wasListed := s.rights.consumed.Load(needed.name); wasListed && id.peer == needed.peer {
 				c.disconnect(context.Background(), id)
 			}
-		}
-		if needed.done != nil {
-			close(needed.done)
 		}
 	}
 }

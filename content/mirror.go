@@ -148,9 +148,6 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 		for c := range t.mirror.Copies(owner, t.prefix, inspect) {
 			c.Allowed = int64(limit.Allowed)
 			c.IsAdopted = limit.IsAdopted
-			if c.IsAdopted {
-				c.Allowed |= c.Mode // for release 0.9.0, which ignores that field
-			}
 			if c.State == mirror.Directory && t.isShared(owner, path.Join(t.top, c.Name)) {
 				c.Allowed &= c.Mode // so that it counts as up to date without the permissions that it cannot gain
 			}

@@ -5,7 +5,6 @@ import (
 	"path"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
@@ -16,11 +15,10 @@ import (
 
 // senderTrees is what an inbox knows about the trees of a connected mirrorSender.
 type senderTrees struct {
-	owner       fairshare.Owner
-	sources     sync.Map // the set of those that are its source
-	offered     sync.Map // the set of those that it has been invited to adopt
-	modes       announcedModes
-	hasIdentity atomic.Bool // it identifies its sources, which release 0.9.0 does not
+	owner   fairshare.Owner
+	sources sync.Map // the set of those that are its source
+	offered sync.Map // the set of those that it has been invited to adopt
+	modes   announcedModes
 }
 
 // trees returns the sender's trees, or nil before its first request for a mirror.
@@ -51,7 +49,6 @@ func (r *rights) isInSource(name string) bool {
 
 func (t mirroredTree) IsSource(identity string, isTrial bool) (bool, error) {
 	trees := t.rights.makeTrees()
-	trees.hasIdentity.Store(true)
 	// The directory may be a link to the source.
 	own := disk.Identity(filepath.Join(t.rights.c.opt.Inbox, t.top), t.rights.key.String())
 	isSource := identity != "" && t.mayPublish() && identity == own

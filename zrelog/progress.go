@@ -77,7 +77,6 @@ func (s *collectorConn) measure(c *hooks.LogCollector) {
 	c.IsConnected = s.subs.Len() > 0 || c.Confirmed < s.queuedUpTo
 	c.IsFailing = s.ack.IsFailing
 	c.IsTail = s.isTail.Load()
-	c.CanFile = s.canFile.Load()
 	c.SendsAcks = s.hasAsked
 	c.Steps = a.steps
 }

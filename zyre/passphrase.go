@@ -15,8 +15,8 @@ const (
 
 // passphrase holds the secrets derived from Security.Secret. The same words can be saved in
 // different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with decomposed
-// accents. A node sends a proof for each form: the exact bytes, which nodes of 0.9.0 expect in
-// the first one and the key of SWIM is derived from, and the normalized words for other files.
+// accents. A node sends a proof for each form: first the exact bytes, from which the key of SWIM is derived and
+// which a device from stock that runs 0.9.0 needs to join, and then the normalized words for other files.
 type passphrase struct {
 	exact *curve.MeshSecret
 	words *curve.MeshSecret // nil if normalization changes nothing

@@ -58,7 +58,6 @@ func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
 	m.Headers.Add(headerChmod, "1")
-	c.noteLostTime(e, fx)
 	c.sequence++
 	s.send(c, m, fx)
 	if !c.confirm.pending() {

@@ -39,7 +39,6 @@ type client struct {
 	chmods    bool   // it also gets all modes without content: see getsChmod
 	groupIDs  bool   // it accepts modes with group IDs
 	archive   bool   // it accepts links and hidden names
-	allTimes  bool   // it has sent X-TIMES
 	reports   bool   // it is asked for the result of each file
 	isBusy    bool   // as last observed
 	sequence  uint64 // number of the next CHEEZBURGER
@@ -218,7 +217,6 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	c.reports = canReport && s.isObserved()
 	_, c.archive = m.Options.Get(optionArchive)
 	_, c.wantsChanging = m.Options.Get(optionChanging)
-	_, c.allTimes = m.Options.Get(optionTimes)
 	c.applyModes(m)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {

@@ -265,7 +265,6 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
 		return !neverHadIt && !isCurrent && s.sendDeletion(c, e, fx)
 	}
-	c.noteLostTime(e, fx)
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
 	if hasFile || isCurrent {
 		s.stats.Skipped++

@@ -52,7 +52,6 @@ type LogCollector struct {
 	IsConnected bool
 	SendsAcks   bool   // Reporter.Changed reports each change of Confirmed
 	IsFailing   bool   // it reports that it cannot store
-	CanFile     bool   // it has subscribed to logack.Original
 	Arrived     uint64 // the last record that has reached its host
 	Confirmed   uint64 // the last record that it has committed; without acknowledgments, the same as Arrived
 	Steps       int    // increases while the records after Arrived make progress

@@ -21,14 +21,8 @@ const (
 	version        = "1"
 	flagPersistent = "lasting" // the node keeps its ID across restarts
 	flagHistory    = "history" // the chat stores and relays history
-
-	// Every chat announces these. Release 0.9.0 uses a feature only with the peers that do.
-	flagFiles   = "files"  // the chat serves previews and offers
-	flagDelete  = "delete" // the chat accepts deletions
-	flagParties = "with"   // the chat supports private conversations
-	flagGaps    = "after"  // the chat shows where a private conversation lacks a message
-	flagAsked   = "asked"  // the chat accepts fileRequest.Asked
-	flagClones  = "clones" // the chat exchanges the claims that detect clones
+	flagDelete     = "delete"  // the chat accepts deletions
+	flagClones     = "clones"  // the chat exchanges the claims that detect clones
 
 	clusterHeader = "X-ZYRE-CLUSTER"
 	// commandHeader names a short-lived zyre command, such as ping, that is not a person.

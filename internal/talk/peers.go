@@ -3,7 +3,6 @@ package talk
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -80,7 +79,6 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 		c.noticeOnce("upgrade", "The chat of %s cannot delete messages, so its history is not fetched. Ask them to upgrade zyre.", QuoteName(p.NodeName))
 	}
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory) && !mustUpgrade
-	p.Flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	if c.isEncrypted {
 		p.Key, _ = curve.ParseKey(ev.Headers[zre.KeyHeader]) // the node has compared it with the authenticated key
 	}

@@ -49,7 +49,7 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 	}
 	a := &agent{cfg: cfg, log: cfg.Logger, secret: newSigner(cfg.Token, rand.Text()), last: map[zre.ID]uint64{}}
 	node := cfg.Node
-	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce, wordsHeader, "1")
+	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce)
 	node.Groups = append([]string{groupPrefix + cfg.Team}, node.Groups...)
 	var err error
 	a.node, err = zyre.Start(ctx, node)

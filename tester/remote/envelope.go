@@ -15,7 +15,6 @@ import (
 const (
 	agentHeader = "X-TESTER-AGENT" // the name
 	nonceHeader = "X-TESTER-NONCE" // random for each process
-	wordsHeader = "X-TESTER-WORDS" // always 1, or a controller of 0.9.0 would not normalize its token
 	groupPrefix = "TESTER."        // followed by the team
 )
 

@@ -216,7 +216,7 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	if textfile.IsLegacy(secret) {
 		cfg.Logger.Warn("the passphrase is not UTF-8, so it is read as Windows-1252: save the file as UTF-8", "file", f.security.secret)
 	}
-	// The SWIM key is derived from the raw bytes, because 0.9.0 must get the same key.
+	// The SWIM key is derived from the raw bytes, because earlier releases must get the same key.
 	if cfg.Swim != nil && len(cfg.Swim.Key) == 0 && secret != textfile.Passphrase(secret) {
 		cfg.Logger.Warn("SWIM finds only nodes whose passphrase has the same bytes: save the file as UTF-8 without a byte-order mark or extra whitespace, or use --swim-key-file",
 			"file", f.security.secret)

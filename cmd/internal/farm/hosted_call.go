@@ -48,7 +48,7 @@ func (w *Worker) runCall(ctx context.Context, r *service.Request, release func()
 	if !w.settle(ctx, t, exitInfo{Exit: noExit, Millis: time.Since(began).Milliseconds()}, err, release) {
 		return err
 	}
-	// A caller of 0.9.0 lets a job wait for another worker only after this error, but then discards its output.
+	// The command's own result would not explain why its job is in doubt.
 	hasExited := !execute.WasKilled(err) && !errors.Is(err, execute.ErrStopped)
 	if isJob := r.Line(jobHeader) != ""; isJob && hasExited {
 		return errWorkerStopped

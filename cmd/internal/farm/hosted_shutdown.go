@@ -136,7 +136,6 @@ func (w *Worker) isInDoubt(t *Task, err error) bool {
 // the slot idle until the verdict arrives.
 func (t *Task) callerSettles(err error) bool {
 	if err == nil || execute.WasKilled(err) {
-		// A caller of 0.9.0 would report a killed job as failed if its worker were killed next.
 		return t.Line(settleAllHeader) == "1"
 	}
 	failed, ok := errors.AsType[*execute.FailedError](err)

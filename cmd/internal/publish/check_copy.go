@@ -60,12 +60,8 @@ func (p *Job) checkCopy(ctx context.Context, m *service.Mesh, peer *zyre.Peer, s
 	id := rollout.Identify(p.node, peer)
 	member, _ := hooks.Guard(p.node).Policy().Member(id.Key)
 	c := &copyCheck{peer: peer, name: cmp.Or(member.Name, peer.Name)}
-	switch {
-	case !rollout.TakesMirrors(peer):
-		c.failure = "it accepts no mirror: that needs zyre receive --archive"
-		return c
-	case !rollout.Compares(peer):
-		c.failure = "its release, 0.9.0, cannot answer --check: upgrade it"
+	if !rollout.TakesMirrors(peer) {
+		c.failure = "it accepts no mirror: that needs zyre receive --archive, of release 0.10.0 or later"
 		return c
 	}
 	for delay := retryBackoff.First; ; delay = retryBackoff.Next(delay) {

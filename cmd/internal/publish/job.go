@@ -305,7 +305,7 @@ func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st 
 		p.watchSource(out)
 	} else {
 		p.added.check(time.Now(), out)
-		p.modes.check(time.Now(), c, p.Groups, &p.sources, p.hasLostFiles)
+		p.modes.check(time.Now(), c, p.Groups, &p.sources)
 	}
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {

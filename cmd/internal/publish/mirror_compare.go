@@ -24,7 +24,7 @@ import (
 )
 
 // notMirrored is the failure of a receiver that has not consented to deletions.
-const notMirrored = "it deletes nothing: --mirror needs zyre receive --archive, of release 0.9.0 or later"
+const notMirrored = "it deletes nothing: --mirror needs zyre receive --archive, of release 0.10.0 or later"
 
 // retryBackoff is the delay before a receiver that has not answered is asked again. It may be starting or busy.
 var retryBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 30 * time.Second}
@@ -172,7 +172,7 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 		current[f]++
 	}
 	if err == nil && invitation == mirror.Adopts {
-		return m.offerForAdoption(c, top, append(m.excluded(c, tree), m.withMetadata(tree, m.originals(tree, published, nil))...))
+		return m.offerForAdoption(c, top, append(m.excluded(tree), m.withMetadata(tree, m.originals(tree, published, nil))...))
 	}
 	return err
 }

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -77,8 +76,8 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 }
 
 // excluded returns the originals for the files that --exclude leaves out of a tree. A copy may well have them.
-func (m *mirrorRun) excluded(c *comparison, tree *mirrorTree) (all []mirror.Original) {
-	if peer, _ := m.node.Peer(c.peer.ID); len(tree.Exclude) == 0 || !rollout.Compares(&peer) {
+func (m *mirrorRun) excluded(tree *mirrorTree) (all []mirror.Original) {
+	if len(tree.Exclude) == 0 {
 		return nil
 	}
 	_ = fs.WalkDir(os.DirFS(tree.Dir), ".", func(name string, e fs.DirEntry, err error) error {

@@ -92,11 +92,9 @@ func (p *Job) adopt(next *Job, wasPaused bool, out *transfer.Printer) {
 	disks := p.mirror.disks()
 	hasOtherDisks := !maps.Equal(disks, p.watch.disks)
 	p.watch.disks = disks
-	// A private directory must lose its deleted files before it opens.
-	couldExpose := p.modes.opensIn(&next.modes)
 	p.modes = next.modes
 	p.mirror.dirs.Store(&next.modes.dirs)
-	if hasOtherKind || hasOtherDisks || couldExpose {
+	if hasOtherKind || hasOtherDisks {
 		p.mirror.holdAll()
 	}
 	if hasOtherDirs {

@@ -28,11 +28,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// MirrorGroup is the group of the receivers that let "publish --mirror" delete its copies. They join it at startup.
-const MirrorGroup = partPrefix + "mirror"
+// The receivers that let "publish --mirror" delete and compare its copies join both groups at startup.
+const (
+	MirrorGroup  = partPrefix + "mirror" // only for publishers of 0.10.0
+	CompareGroup = partPrefix + "compare"
+)
 
-// TakesMirrors reports whether a peer is in MirrorGroup.
-func TakesMirrors(p *zyre.Peer) bool { return slices.Contains(p.Groups, MirrorGroup) }
+// TakesMirrors reports whether a peer is in CompareGroup.
+func TakesMirrors(p *zyre.Peer) bool { return slices.Contains(p.Groups, CompareGroup) }
 
 // IsForbidden reports whether a receiver has answered that it accepts nothing from this publisher.
 func IsForbidden(failure *service.Failure) bool { return failure.Code == codeForbidden }
@@ -56,11 +59,11 @@ type MirrorRequest struct {
 	mirror.Change
 
 	// Source contains up to two mirror.Tags of the directory and its machine, separated by a space. A request for the
-	// list makes it the source of the copy, unless it IsTrial. Release 0.9.0 ignores both.
+	// list makes it the source of the copy, unless it IsTrial.
 	Source  string `json:"source,omitempty"`
 	IsTrial bool   `json:"trial,omitempty"`
 	// Identity is the disk.Identity of the directory, for the caller's key. If the receiver's tree has it too, the response is only
-	// mirror.IsSource. Release 0.9.0 ignores it.
+	// mirror.IsSource.
 	Identity string `json:"identity,omitempty"`
 
 	// CanMatch lets the list begin with a part that contains only a mirror.Invitation.
@@ -68,7 +71,6 @@ type MirrorRequest struct {
 	Originals []byte `json:"originals,omitempty"` // see packOriginals; sent only after an invitation
 	IsLast    bool   `json:"last,omitempty"`      // no more of them follow
 
-	// These, and Originals in a trial, are sent only to receivers in CompareGroup.
 	Total   *uint64 `json:"total,omitempty,string"` // the expected mirror.Sums.Total
 	Buckets []byte  `json:"buckets,omitempty"`      // restricts the list
 }
@@ -202,7 +204,7 @@ func (list Copies) All() iter.Seq[mirror.Copy] {
 	}
 }
 
-// ListCopies asks a peer in MirrorGroup for the copies below top, which then count as those of source. disks covers
+// ListCopies asks a peer in CompareGroup for the copies below top, which then count as those of source. disks covers
 // all trees of the publisher.
 func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, source, identity string, disks mirror.Disks) (Copies, mirror.Invitation, error) {
 	return o.listCopies(ctx, peer, &MirrorRequest{Group: top.Group, Top: top.Name, Source: source, Identity: identity, Disks: Encode(disks), CanMatch: true})
@@ -227,7 +229,7 @@ func (o One) listCopies(ctx context.Context, peer engine.Identity, req *MirrorRe
 	return list, invitation, nil
 }
 
-// ChangeCopies has a peer in MirrorGroup make a change below top. After an error, the result is partial.
+// ChangeCopies has a peer in CompareGroup make a change below top. After an error, the result is partial.
 func (o One) ChangeCopies(ctx context.Context, peer engine.Identity, top engine.File, change mirror.Change) (sum mirror.Result, err error) {
 	var steps []mirror.Change
 	for names := range slices.Chunk(change.Mark, engine.MaxFiles) {

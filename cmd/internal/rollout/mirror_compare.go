@@ -4,22 +4,13 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
-	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// CompareGroup is the group of the receivers in MirrorGroup that answer all requests of a Comparer. They join it
-// at startup.
-const CompareGroup = partPrefix + "compare"
-
-// Compares reports whether a peer is in CompareGroup.
-func Compares(p *zyre.Peer) bool { return slices.Contains(p.Groups, CompareGroup) }
 
 // serveSums responds with the sums of a tree, or with nothing if they have the expected total.
 func serveSums(ctx context.Context, tree hooks.MirroredTree, total uint64) ([]byte, error) {
@@ -46,8 +37,7 @@ func serveFindings(ctx context.Context, tree hooks.MirroredTree, packed []byte) 
 	return findings, nil
 }
 
-// A Comparer asks a peer in MirrorGroup about its copy of one directory. None of its requests changes that. Sums,
-// Examine and the buckets of Copies need a peer in CompareGroup.
+// A Comparer asks a peer that TakesMirrors about its copy of one directory. None of its requests changes that.
 type Comparer struct {
 	Mesh *service.Mesh
 	Peer engine.Identity

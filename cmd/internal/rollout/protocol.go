@@ -69,7 +69,7 @@ type Request struct {
 	// Fetch is the port of the caller's unlisted server, and replaces all other fields. Only receivers in
 	// BulkGroup get it.
 	Fetch uint16 `json:"fetch,omitempty"`
-	// Mirror replaces all other fields. Only receivers in MirrorGroup get it.
+	// Mirror replaces all other fields. Only receivers in CompareGroup get it.
 	Mirror *MirrorRequest `json:"mirror,omitempty"`
 }
 

@@ -62,7 +62,7 @@ func (c *claims) notePeer(ev *zyre.Event) {
 	}
 }
 
-// A senderRequest asks a publisher for its engine.Claim. Release 0.9.0 answers with its newest offer.
+// A senderRequest asks a publisher for its engine.Claim.
 type senderRequest struct {
 	Sender bool `json:"sender,omitempty"`
 }
@@ -90,10 +90,10 @@ func (r *Receiver) claimOf(ctx context.Context, a *hooks.Arrival) (*engine.Offer
 	if err != nil {
 		return nil, errtext.New("cannot find out who the sender is: "+err.Error(), err)
 	}
-	if json.Unmarshal(body, &offer) != nil || offer == nil || !offer.Claim.IsValid() || !offer.After.IsValid() {
+	offer = new(engine.Offer)
+	if json.Unmarshal(body, &offer.Claim) != nil || !offer.Claim.IsValid() {
 		return nil, errtext.New("the publisher sent a malformed publication", filemq.ErrDeclined)
 	}
-	offer = &engine.Offer{Stamp: offer.Stamp, After: offer.After, Claim: offer.Claim}
 	r.claims.put(a.Peer, offer)
 	return offer, nil
 }
@@ -108,7 +108,7 @@ func (r *Receiver) checkSender(file engine.File, from engine.Sender, offer *engi
 	if err == nil || !r.hasFile(file) {
 		return nil
 	}
-	return otherSenderError(offer, "choose another name with --as, or replace it with")
+	return otherSenderError("choose another name with --as, or replace it with")
 }
 
 // checkAdmitted is like checkSender, for a version that needs no offer, because it has been accepted. Once the file
@@ -143,7 +143,7 @@ func (r *Receiver) checkDeletion(ctx context.Context, a *hooks.Arrival) error {
 	if mayDelete || !r.hasFile(file) {
 		return nil
 	}
-	return otherSenderError(offer, "to delete it, use")
+	return otherSenderError("to delete it, use")
 }
 
 // hasFile reports whether the inbox may have a file or link at the path of file.
@@ -152,12 +152,9 @@ func (r *Receiver) hasFile(file engine.File) bool {
 	return err == nil && !info.IsDir()
 }
 
-// otherSenderError returns the refusal for the sender of an offer. advice precedes the flag.
-func otherSenderError(offer *engine.Offer, advice string) error {
+// otherSenderError returns the refusal for a sender. advice precedes the flag.
+func otherSenderError(advice string) error {
 	text := engine.ErrOtherSender.Error() + ": " + advice + " zyre publish --force"
-	if offer.Sender == "" {
-		text += ", of a release after 0.9.0"
-	}
 	return errtext.New(text, engine.ErrOtherSender, fileguard.ErrForeign)
 }
 

@@ -18,8 +18,8 @@ import (
 // That costs each end another pass over the file, so a caller that can repeat a download leaves it out
 // at first, and relies on the digest of the whole file: see Job.TrustsChunks.
 
-// updatesIdentity is the ZMTP identity of both ends. Release 0.9.0 sends RANGES, CUT and PACKED only to a peer
-// that has it.
+// updatesIdentity is the ZMTP identity of both ends. A device from stock that runs 0.9.0 needs it to get its firmware
+// as a delta update: it sends RANGES, CUT and PACKED only to a peer that has it.
 const updatesIdentity = "updates"
 
 // reuseOld copies the matching ranges of the old version into the partial file, and returns the

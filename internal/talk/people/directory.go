@@ -31,10 +31,9 @@ type Peer struct {
 	ID           zyre.ID
 	Key          curve.Key
 	NodeName     string
-	Member       string   // the authenticated name of its key
-	Command      string   // the name of a short-lived zyre command that is not a person
-	Flags        []string // the features that it announces; only stored, because release 0.9.0 reads them
-	IsPersistent bool     // it is a chat that keeps its ID across restarts, so it becomes a contact
+	Member       string // the authenticated name of its key
+	Command      string // the name of a short-lived zyre command that is not a person
+	IsPersistent bool   // it is a chat that keeps its ID across restarts, so it becomes a contact
 
 	keyTag string // see model.Who
 	nick   string // the name in its presence, if that is acceptable
@@ -55,7 +54,6 @@ type Contact struct {
 	Key    curve.Key `json:"key,omitzero"`
 	Guests []Guest   `json:"guests,omitempty"`
 	Seen   time.Time `json:"seen"`
-	Flags  []string  `json:"flags,omitempty"` // see Peer.Flags
 }
 
 // A Node provides the chat's own ID, and the names of the roster or keyring. *zyre.Node implements it.
@@ -135,7 +133,7 @@ func (d *Directory) remember(p *Peer) {
 	if !p.IsPersistent {
 		return
 	}
-	d.contacts[p.ID] = &Contact{Who: p.Who(), Key: p.Key, Guests: p.guests, Seen: d.now(), Flags: p.Flags}
+	d.contacts[p.ID] = &Contact{Who: p.Who(), Key: p.Key, Guests: p.guests, Seen: d.now()}
 	if len(d.contacts) > MaxContacts {
 		d.evictContact()
 	}

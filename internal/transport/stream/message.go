@@ -52,7 +52,7 @@ const (
 	statusMayNotServe
 	statusUnauthorized
 	statusUnknownPeer
-	statusTooMany  // never sent, because clients of 0.9.0 do not know it: the server closes the connection
+	statusTooMany  // never sent, because clients do not know it: the server closes the connection
 	statusOutdated // the client lacks endMarks or knowsReceipts
 )
 

@@ -18,8 +18,6 @@ const (
 	holdTime = 700 * time.Millisecond
 	// catchUpTime is how long a record still waits after backpressure, during which its further lines could not be read.
 	catchUpTime = 200 * time.Millisecond
-	// maxSkew is store.MaxSkew. The small program does not link that package.
-	maxSkew = 24 * time.Hour
 )
 
 // A parsingWriter implements --parse: it passes lines through a parser to a writer.
@@ -91,9 +89,6 @@ func (w *parsingWriter) write(r logparse.Record) {
 	if r.Time.Sub(at) > logack.MaxOriginalAge && !w.hasOldLines {
 		w.hasOldLines = true
 		w.out.warnf("some lines are more than 30 days old: they keep their time, but searches find them under the time of their arrival")
-	}
-	if r.Time.Sub(at) > maxSkew {
-		w.out.hasLateLines.Store(true)
 	}
 	began := time.Now()
 	if hasWaited := w.out.write(at, !r.Stamp.IsZero(), r.Level, r.Text, r.Attrs); hasWaited {

@@ -10,10 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 func TestParsedLinesReachTheCollector(t *testing.T) {
@@ -54,29 +52,6 @@ func TestParsedAttributesCountTowardsBackpressure(t *testing.T) {
 	if !errors.Is(err, ErrNoCollector) || w.out.buffer.end < 1000 {
 		t.Errorf("counted %d bytes: %v", w.out.buffer.end, err)
 	}
-}
-
-func TestOneWarningNamesACollectorThatCannotFileLateLines(t *testing.T) {
-	t.Parallel()
-	var stderr strings.Builder
-	w := newParsingWriter(writerWithoutCollector(t))
-	w.out.stderr = &stderr
-	w.out.buffer = newBuffer()
-	s := situation{recipients: []*recipient{
-		{name: "tail", IsTail: true},
-		{name: "current", SendsAcks: true, CanFile: true},
-		{name: "outdated", SendsAcks: true},
-	}}
-	write := func(age time.Duration) string {
-		now := time.Now()
-		w.write(logparse.Record{Time: now, Stamp: now.Add(-age), Text: "late"})
-		w.out.noteDecision(&s, &decision{})
-		return stderr.String()
-	}
-	check.Equal(t, "warnings within a day", write(store.MaxSkew), "")
-	first := write(store.MaxSkew + 1)
-	check.Equal(t, "warnings about it in "+first, strings.Count(first, "outdated files lines"), 1)
-	check.Equal(t, "later warnings", write(2*store.MaxSkew), first)
 }
 
 func TestOriginalTimesReachATail(t *testing.T) {

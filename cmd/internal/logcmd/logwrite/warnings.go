@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -17,9 +16,6 @@ type warnings struct {
 	isLossy    bool   // the reporter has dropped lines that only a tail has received
 	isInOutage bool   // lines are waiting for a collector
 	blockedAt  uint64 // the last line when the input was last reported as blocked
-
-	hasLateLines atomic.Bool // a line's original time is more than maxSkew ago; set by the input's goroutine
-	isMisfiled   bool        // a collector files such lines under their arrival
 }
 
 func (w *warnings) warnf(format string, args ...any) {
@@ -46,7 +42,6 @@ func (w *warnings) noteDecision(s *situation, d *decision) {
 			w.warnf("%v; it may miss lines", r.timeoutError())
 		}
 	}
-	w.noteFiling(s.recipients)
 	isAbsent := len(d.awaited) == 0 && d.delivered < s.last
 	if isAbsent && s.input == inputOpen && !w.isInOutage {
 		w.isInOutage = true
@@ -55,16 +50,6 @@ func (w *warnings) noteDecision(s *situation, d *decision) {
 	w.isInOutage = w.isInOutage && isAbsent
 	if s.isBlockedTooLong() && w.blockedAt != s.last {
 		w.noteBlocked(s, d.awaited)
-	}
-}
-
-// noteFiling warns if a collector of 0.9.0 receives late lines.
-func (w *warnings) noteFiling(recipients []*recipient) {
-	for _, r := range recipients {
-		if r.SendsAcks && !r.CanFile && !w.isMisfiled && w.hasLateLines.Load() {
-			w.isMisfiled = true
-			w.warnf("%s files lines that are more than a day old under the time of their arrival: upgrade it", r.name)
-		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // UnknownSender is the Claim.Sender of a publisher that cannot store its ledger, and so has a new origin in each run.
 const UnknownSender = "unknown"
 
-// A Claim says who publishes. Release 0.9.0 sends none, and a ledger does not store it.
+// A Claim says who publishes. A ledger does not store it, and neither did the receivers of 0.9.0.
 type Claim struct {
 	Sender    string `json:"sender,omitempty"` // see Ledger.Sender
 	TakesOver bool   `json:"force,omitempty"`  // the user wants to replace the files of other senders

@@ -24,7 +24,7 @@
 // user's and be adopted, a second receiver joins late, and either end is killed and restarted. Each copy must follow
 // the source, until a single run has nothing left to change. Nothing that the user has made may be lost, except a modified
 // file that --overwrite replaces with a file. What the user has edited or removed is compared only after its source has
-// changed, or either end has restarted. A private directory must lose its deleted files before it opens.
+// changed, or either end has restarted. A private directory must close or lose its deleted files before it opens.
 // Some changes are undone within a second or so, and some disks are slow. A repair by the mirror's own comparison fails
 // the seed, because it would hide a missed change. In the end, publish --check must list the model's differences.
 //

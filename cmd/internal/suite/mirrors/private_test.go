@@ -40,6 +40,13 @@ var openingCases = []struct {
 	{command: "publish src --mirror --expect r"},
 }
 
+// exposes reports whether the copy of a deleted secret is still in its open directory. A running publish does not wait
+// for the deletion, so that copy may remain for a moment, but only its owner may have access to it.
+func (w *world) exposes(secret string) bool {
+	mode := hosttest.Mode(secret)
+	return mode != hosttest.Gone && (w.isTrack || !strings.HasSuffix(mode, "------"))
+}
+
 // Each command that copies modes and deletions must apply them in the order that keeps a deleted secret private.
 func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 	t.Parallel()
@@ -92,8 +99,11 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 					t.Fatal("the directory stays closed")
 				}
 			}
-			check.Equal(t, "the secret is in the open directory", mode(secrets[0]) != hosttest.Gone, c.isEdited)
-			if !c.keepsRunning {
+			if c.keepsRunning {
+				check.Equal(t, "the secret is exposed", w.exposes(filepath.Join(w.destDir, secrets[0])), false)
+				check.Eventually(t, "the secret is deleted", func() bool { return mode(secrets[0]) == hosttest.Gone })
+			} else {
+				check.Equal(t, "the secret is in the open directory", mode(secrets[0]) != hosttest.Gone, c.isEdited)
 				w.await(sender, nil)
 				check.Equal(t, "the exit code", sender.exitCode, 0)
 				check.Equal(t, "the private secret remains", slices.Contains(names(w.read()), secrets[1]), false)

@@ -18,7 +18,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -215,7 +214,7 @@ func (s *standing) openPrivateDirectory() {
 	s.chmod(dir, 0o755)
 	s.awaitReplicas(func(r *replica) {
 		info, err := os.Stat(filepath.Join(r.dir, dir))
-		if err == nil && info.Mode().Perm() != 0o700 && hosttest.Mode(filepath.Join(r.dir, secret)) != hosttest.Gone {
+		if err == nil && info.Mode().Perm() != 0o700 && s.exposes(filepath.Join(r.dir, secret)) {
 			s.t.Fatalf("in %s, others can read %s", r.name, secret)
 		}
 	})

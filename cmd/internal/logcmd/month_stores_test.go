@@ -3,11 +3,8 @@
 package logcmd
 
 import (
-	"bytes"
-	"compress/gzip"
 	"crypto/rand"
 	"database/sql"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,22 +19,13 @@ import (
 // A testLog is a new log in one of the stores.
 type testLog struct {
 	storeFlags
-
-	keepsVersion bool // no collector opens it
 }
 
-var storeKinds = []string{"SQLite", "SQLite 3", "PostgreSQL"}
+var storeKinds = []string{"SQLite", "PostgreSQL"}
 
 func newTestLog(t testing.TB, kind string) *testLog {
-	if strings.HasPrefix(kind, "SQLite") {
-		l := &testLog{db: filepath.Join(t.TempDir(), "mesh.db"), keepsVersion: kind == "SQLite 3"}
-		if l.keepsVersion {
-			sample := check.Must(os.ReadFile("../../../zrelog/store/sqlite/testdata/v3.db.gz"))
-			check.NoError(t, os.WriteFile(l.db, check.Must(io.ReadAll(check.Must(gzip.NewReader(bytes.NewReader(sample))))), 0o600))
-			l.exec(t, "DELETE FROM records; DELETE FROM minutes; DELETE FROM arrivals; DELETE FROM sources; DELETE FROM nodes; "+
-				"INSERT INTO words(words) VALUES('delete-all')")
-		}
-		return l
+	if kind == "SQLite" {
+		return &testLog{db: filepath.Join(t.TempDir(), "mesh.db")}
 	}
 	l := &testLog{dsn: os.Getenv("ZYRE_TEST_POSTGRES"), schema: "month_" + strings.ToLower(rand.Text())}
 	if l.dsn == "" {
@@ -54,7 +42,7 @@ func (l *testLog) command(args ...string) []string {
 
 // with opens the log for the duration of work.
 func (l *testLog) with(t testing.TB, canWrite bool, work func(store.Store)) {
-	s, err := l.open(t.Context(), openMode{create: canWrite && !l.keepsVersion, write: canWrite})
+	s, err := l.open(t.Context(), openMode{create: canWrite, write: canWrite})
 	check.NoError(t, err)
 	defer s.Close()
 	work(s)
@@ -72,14 +60,13 @@ func (l *testLog) exec(t testing.TB, statements string) {
 	check.NoError(t, err)
 }
 
-func (l *testLog) hasBlocks() bool { return l.db != "" && !l.keepsVersion }
+func (l *testLog) hasBlocks() bool { return l.db != "" }
 
 // downgrade removes what a log of release 0.6.0 lacks, unless it has blocks. The next writer is a collector.
 func (l *testLog) downgrade(t testing.TB) {
 	if l.hasBlocks() {
 		return
 	}
-	l.keepsVersion = false
 	l.exec(t, "DROP INDEX nodes_name; DROP INDEX sources_name; DROP INDEX IF EXISTS records_presences")
 	for _, column := range []string{"first_filed", "alive_filed", "alive_received", "exit_received", "goodbye", "enters", "exits"} {
 		l.exec(t, "ALTER TABLE nodes DROP COLUMN "+column)

@@ -14,12 +14,8 @@ const microsPerMinute = 60_000_000
 
 // Append implements store.Store, in one transaction.
 func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
-	s.prepareLifetimes(ctx)
 	return s.write(ctx, func(ctx context.Context, w *writer) error {
 		w.addsRecords = true
-		if !w.layout.hasBlocks {
-			return w.appendRows(ctx, records)
-		}
 		return w.append(ctx, records)
 	})
 }
@@ -88,9 +84,6 @@ func (w *writer) writeTally(ctx context.Context, t *tables.Tally) error {
 		if err := w.exec(ctx, updateLast, seq, source); err != nil {
 			return err
 		}
-	}
-	if !w.hasLifetimes {
-		return nil
 	}
 	return t.Lifetimes.Store(ctx, w.exec)
 }

@@ -26,7 +26,6 @@ type criteria struct {
 	level     zrelog.Level
 
 	search logsearch.Search
-	terms  []store.Term // the words of search for the full-text index of version 3
 	// isWanted, unless it is nil, is a further test. It is called concurrently.
 	isWanted func(*block.Record) bool
 	// isPending, unless it is nil, reports whether a block's records of a node can still change the result.
@@ -49,7 +48,6 @@ func (v view) criteriaOf(ctx context.Context, f *store.Filter) (criteria, error)
 	c.events = f.Events
 	c.level = f.Level
 	c.search = logsearch.New(f.Text, f.Not)
-	c.terms = indexedTerms(f)
 	if !f.Since.IsZero() {
 		c.since = nanos(f.Since)
 	}

@@ -12,8 +12,8 @@
 // all cores, except for those whose summaries rule out a match. The table facts repeats the
 // events that Snapshot needs, and the tables minutes and arrivals count records.
 //
-// A log of version 3 has a row for each record instead. A collector moves those into blocks in the
-// background; see Open.
+// A log of version 3 has a row for each record instead. A search scans those, and a collector moves them into
+// blocks in the background; see Open.
 //
 // # Durability
 //

@@ -56,13 +56,19 @@ var modelStart = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 func newModel(t *testing.T, seed uint64) *model {
 	m := &model{t: t, rng: rand.New(rand.NewPCG(seed, 4)), path: filepath.Join(t.TempDir(), "log.db"), now: modelStart}
-	version := map[bool]int{true: rowsVersion, false: blocksVersion}[seed%2 == 1]
-	check.NoError(t, check.Must(open(t.Context(), m.path, Options{}, version)).Close())
+	isOld := seed%2 == 1
+	if isOld {
+		m.path = CreateVersion3(t, nil)
+	} else {
+		check.NoError(t, check.Must(Open(t.Context(), m.path, Options{})).Close())
+	}
 	m.open()
 	t.Cleanup(func() { _ = m.s.Close() })
-	if version == rowsVersion {
+	if isOld {
 		for range 15 {
 			m.append()
+			m.checkSnapshot()
+			m.checkQuery(m.filter())
 		}
 	}
 	return m
@@ -156,13 +162,16 @@ func (m *model) append() {
 			batch[len(batch)-1].Attrs = map[string]any{"padding": strings.Repeat("-", 20_000)}
 		}
 	}
-	check.NoError(m.t, m.s.Append(m.t.Context(), batch))
+	if m.s.w.layout.hasBlocks {
+		check.NoError(m.t, m.s.Append(m.t.Context(), batch))
+	} else {
+		m.s.appendVersion3(m.t, batch)
+	}
 	m.list = append(m.list, batch...)
 	slices.SortStableFunc(m.list, func(a, b zrelog.Record) int { return cmp.Compare(micros(&a), micros(&b)) })
 }
 
 func (m *model) upgradeALittle() {
-	check.NoError(m.t, m.s.begin(m.t.Context()))
 	check.NoError(m.t, m.s.write(m.t.Context(), func(ctx context.Context, w *writer) error {
 		more, err := w.upgradeStep(ctx, pick[int64](m.rng, 1, 4, 16))
 		if err == nil && !more && w.layout.hasWords {

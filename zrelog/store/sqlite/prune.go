@@ -16,8 +16,16 @@ const vacuumPages = 1000
 // Prune implements store.Store.
 //
 // For Retention.Bytes, it removes records in proportion to the excess size, so after one call the file may still be
-// too large, or somewhat smaller than necessary. While an upgrade is shrinking the log, it removes none for that.
+// too large, or somewhat smaller than necessary.
+//
+// It upgrades a log of version 3 first. While the upgrade that Open has started is shrinking the log, it removes nothing.
 func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, err error) {
+	if s.isUpgrading.Load() {
+		return 0, nil
+	}
+	if err := s.finishUpgrade(ctx); err != nil {
+		return 0, err
+	}
 	var before time.Time
 	err = s.view(ctx, func(v view) (err error) {
 		before, err = tables.Before(ctx, v, r)
@@ -28,7 +36,7 @@ func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, er
 		old.until = nanos(before.Add(-time.Nanosecond))
 		removed, err = s.remove(ctx, removal{criteria: old})
 	}
-	if err == nil && r.Bytes > 0 && !s.isShrinking.Load() {
+	if err == nil && r.Bytes > 0 {
 		var more int64
 		more, err = s.removeExcess(ctx, r.Bytes)
 		removed += more
@@ -50,9 +58,7 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 		if size, err = sizeOf(ctx, v); err != nil || size <= most {
 			return err
 		}
-		if v.hasBlocks {
-			err = v.QueryRowContext(ctx, "SELECT coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE is_open").Scan(&open)
-		}
+		err = v.QueryRowContext(ctx, "SELECT coalesce(sum(size), 0) FROM blocks INDEXED BY blocks_open WHERE is_open").Scan(&open)
 		if err == nil {
 			held, err = tables.Arrivals(ctx, v)
 		}
@@ -80,9 +86,6 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 func (s *Store) sealAll(ctx context.Context) error {
 	for kind := range block.Kind(block.Kinds) {
 		if err := s.writeStep(ctx, 1, func(ctx context.Context, w *writer, _ int64) error {
-			if !w.layout.hasBlocks {
-				return nil
-			}
 			ids, err := w.nextIDs(ctx)
 			if err != nil {
 				return err

@@ -14,8 +14,7 @@ const unusedStep = 500
 // into steps, because each would read all arrivals.
 const deleteSources = "DELETE FROM sources WHERE id <= (SELECT max(id) FROM sources) - ? AND node NOT IN (SELECT node FROM arrivals)"
 
-// unusedRows lists the other tables whose rows are needed only while records refer to them. That is only known for the
-// records in blocks.
+// unusedRows lists the other tables whose rows are needed only while records refer to them.
 var unusedRows = []struct{ table, unused string }{
 	{"nodes", "mentions <= 0 AND NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = nodes.id)"},
 	{"groups", "mentions <= 0"},
@@ -35,7 +34,7 @@ func (s *Store) pruneUnused(ctx context.Context) error {
 		for more := true; more; {
 			from := last
 			if err := s.write(ctx, func(ctx context.Context, w *writer) error {
-				if more = w.layout.rows == ""; !more {
+				if more = w.layout.rows == ""; !more { // The log was moved, and one whose rows are not counted took its place.
 					return nil
 				}
 				err := w.conn.QueryRowContext(ctx, fmt.Sprintf("SELECT coalesce(max(id), 0), count(*) = %d FROM (SELECT id FROM %s "+

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// removeStep is how many KiB of blocks one transaction rewrites. A row of version 3 counts as one.
+	// removeStep is how many KiB of blocks one transaction rewrites.
 	removeStep = 4096
 	// hitsPerKiB is about how many records those contain.
 	hitsPerKiB = 6
@@ -68,7 +68,8 @@ func (w *writer) removeStep(ctx context.Context, r *removal, kib int64) error {
 	if r.quotas != nil {
 		r.reporters = onlyNodes(setOf(slices.Collect(maps.Keys(r.quotas))))
 	}
-	result, err := w.view().find(ctx, r.criteria, int(kib*hitsPerKiB), removeTimeout)
+	blocks := view{reader{w.conn}, layout{hasBlocks: true}} // Rows are never removed, but upgraded.
+	result, err := blocks.find(ctx, r.criteria, int(kib*hitsPerKiB), removeTimeout)
 	if err != nil {
 		return err
 	}
@@ -80,22 +81,17 @@ func (w *writer) removeStep(ctx context.Context, r *removal, kib int64) error {
 
 // choose returns the hits to remove, whose blocks have about that many bytes, and advances r beyond them.
 func (r *removal) choose(result *found, bytes int64) (chosen []*hit) {
-	const rowSize = 1 << 10
 	isTouched := map[*part]bool{}
 	for _, h := range result.hits {
 		if r.quotas != nil && r.quotas[h.Node] == 0 {
 			continue
 		}
-		if h.from.id == 0 || !isTouched[h.from] {
+		if !isTouched[h.from] {
 			if bytes <= 0 {
 				return chosen
 			}
 			isTouched[h.from] = true
-			if h.from.id == 0 {
-				bytes -= rowSize
-			} else {
-				bytes -= h.from.Size
-			}
+			bytes -= h.from.Size
 		}
 		chosen = append(chosen, h)
 		r.after = h.Place
@@ -126,23 +122,18 @@ func (r *removal) hasPassed(p *part) bool {
 
 // removeHits removes records, and seals what is left of their blocks together.
 func (w *writer) removeHits(ctx context.Context, hits []*hit) error {
+	if len(hits) == 0 {
+		return nil
+	}
 	tally := tables.NewTally()
-	var rows, inBlocks []*block.Record
+	var records []*block.Record
 	blocks := map[int64]bool{}
 	for _, h := range hits {
 		uncount(tally, &h.Record)
-		if h.from.id == 0 {
-			rows = append(rows, &h.Record)
-		} else {
-			inBlocks = append(inBlocks, &h.Record)
-			blocks[h.from.id] = true
-		}
+		records = append(records, &h.Record)
+		blocks[h.from.id] = true
 	}
-	err := w.removeRows(ctx, rows)
-	if err == nil && len(inBlocks) > 0 {
-		err = w.rewriteWithout(ctx, blocks, inBlocks)
-	}
-	if err != nil {
+	if err := w.rewriteWithout(ctx, blocks, records); err != nil {
 		return err
 	}
 	return w.writeTally(ctx, tally)

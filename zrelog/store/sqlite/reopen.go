@@ -44,12 +44,8 @@ func (s *Store) reopenMoved(ctx context.Context) error {
 		}
 	}
 	o := s.opt
-	version := blocksVersion
-	if o.Existing && !s.w.layout.hasBlocks { // Its collector may know only that version.
-		version = rowsVersion
-	}
 	o.Existing = false
-	w, err := newWriter(ctx, s.path, o, version)
+	w, err := newWriter(ctx, s.path, o)
 	if err != nil {
 		return err
 	}
@@ -98,10 +94,10 @@ func setAside(path string, log *slog.Logger) error {
 
 // newWriterAfterCrash is like newWriter, but sets aside a log that cannot be opened because parts
 // of it are zeroed, and starts a new one. A file of another program is left alone.
-func newWriterAfterCrash(ctx context.Context, path string, o Options, version int) (*writer, error) {
-	w, err := newWriter(ctx, path, o, version)
+func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, error) {
+	w, err := newWriter(ctx, path, o)
 	if sqlitefile.NeedsRollbackJournal(path, err) && sqlitefile.UseRollbackJournal(path) == nil {
-		w, err = newWriter(ctx, path, o, version)
+		w, err = newWriter(ctx, path, o)
 	}
 	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && disk.StartsWithZeros(path)
 	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && disk.EndsWithZeros(path)
@@ -114,5 +110,5 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options, version in
 		return nil, fmt.Errorf("%w, and cannot be moved aside: %w", store.ErrCorrupt, err)
 	}
 	o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)
-	return newWriter(ctx, path, o, version)
+	return newWriter(ctx, path, o)
 }

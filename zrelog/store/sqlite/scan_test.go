@@ -22,7 +22,6 @@ func TestAScanCanBeCanceledAtAnyTime(t *testing.T) {
 	}
 	s := check.Must(Open(t.Context(), CreateVersion3(t, rows), Options{Existing: true}))
 	defer s.Close()
-	check.NoError(t, s.begin(t.Context()))
 	for n := range 100 {
 		check.NoError(t, s.Append(t.Context(), numbered(n, 1)))
 	}

@@ -12,7 +12,7 @@ import (
 // applicationID identifies a log in the header of the file: "ZLOG".
 const applicationID = 0x5a4c4f47
 
-// The schema versions that this package writes, which are stored in PRAGMA user_version.
+// The schema versions that this package reads, which are stored in PRAGMA user_version.
 const (
 	rowsVersion   = 3
 	blocksVersion = 4
@@ -142,8 +142,8 @@ func newerError(version int) error {
 // errEmpty means that a file that should contain a log is empty.
 var errEmpty = fmt.Errorf("%w: it is empty", store.ErrForeign)
 
-// migrate upgrades a log to at least rowsVersion. An empty file gets newVersion.
-func migrate(ctx context.Context, conn *sql.Conn, newVersion int) error {
+// migrate upgrades a log to at least rowsVersion. An empty file gets blocksVersion.
+func migrate(ctx context.Context, conn *sql.Conn) error {
 	v, err := versionOf(ctx, conn)
 	if err != nil || v.version >= rowsVersion {
 		return err
@@ -155,7 +155,7 @@ func migrate(ctx context.Context, conn *sql.Conn, newVersion int) error {
 		}
 		script := strings.Join(steps[v.version:], "") +
 			fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d;", applicationID, rowsVersion)
-		if v.version == 0 && newVersion == blocksVersion {
+		if v.version == 0 {
 			script += lifetimeColumns + beginBlocks + dropRows + dropWords
 		}
 		if _, err := conn.ExecContext(ctx, script); err != nil {

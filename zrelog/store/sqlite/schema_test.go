@@ -86,22 +86,21 @@ func TestOldFilesHaveTheSameRecordsAfterTheirUpgrade(t *testing.T) {
 		reader := openFile(t, path, sqlite.Options{Existing: true})
 		want := sqlite.Entries(t, reader)
 		stats := check.Must(reader.Stats(t.Context()))
+		snapshot := check.Must(reader.Snapshot(t.Context(), stats.Newest))
 		s := openFile(t, path, sqlite.Options{})
 		check.Equal(t, name+" during the upgrade", sqlite.Entries(t, reader), want)
 		s.AwaitUpgrade()
 		check.Equal(t, name+" afterwards", sqlite.Entries(t, reader), want)
 		check.Equal(t, "its records", check.Must(s.Stats(t.Context())).Nodes, stats.Nodes)
-		if name == "v3.db" {
-			check.Equal(t, "matches without the accent", len(check.Must(s.Query(t.Context(), store.Filter{Text: "cafe"})).Entries), 2)
-		}
+		check.Equal(t, "its snapshot", check.Must(s.Snapshot(t.Context(), stats.Newest)), snapshot)
 	}
 }
 
-// Earlier releases have indexed texts without normalization: the index of v3.db has
+// Earlier releases have indexed texts without normalization, which a scan ignores. v3.db has
 // "日本語テスト", "cafe\u0301 closed" and "café open".
 func TestWordsInOldFilesAreFound(t *testing.T) {
 	s := openFile(t, old(t, "v3.db"), sqlite.Options{ReadOnly: true})
-	for text, want := range map[string]int{"日本語テスト": 1, "日本語": 1, "café": 2, "cafe\u0301": 2, "CAFÉ open": 1, "caf*": 2, "cafe": 0, "plain": 1} {
+	for text, want := range map[string]int{"日本語テスト": 1, "日本語": 1, "café": 2, "cafe\u0301": 2, "CAFÉ open": 1, "caf*": 2, "cafe": 2, "plain": 1} {
 		if page, err := s.Query(t.Context(), store.Filter{Text: text}); err != nil || len(page.Entries) != want {
 			t.Errorf("%q finds %d, want %d: %v", text, len(page.Entries), want, err)
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/zrelog/goodbye"
-	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
@@ -14,11 +13,8 @@ import (
 )
 
 // Snapshot implements store.Store. It reads records only for the nodes that had not ended by that
-// time, except in a read-only log of release 0.6.0 or earlier.
+// time, except in a log that only release 0.6.0 or earlier has written.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (snap store.Snapshot, err error) {
-	if s.opt.Existing { // Otherwise, Open has done it.
-		s.prepareLifetimes(context.WithoutCancel(ctx))
-	}
 	err = s.view(ctx, func(v view) error {
 		isIndexed, err := hasLifetimes(ctx, v)
 		if err == nil {
@@ -40,33 +36,12 @@ type presences struct {
 func (presences) When(place store.Cursor) time.Time { return timeOf(place.At) }
 
 func (p presences) Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
-	latest := map[zre.ID]*store.Entry{}
-	keepLatest := func(e *store.Entry) {
-		if old := latest[e.Node]; old == nil || old.Place.Compare(e.Place) < 0 {
-			latest[e.Node] = e
-		}
-	}
-	entries, err := p.lastInBlocks(ctx, nodes)
-	for i := range entries {
-		keepLatest(&entries[i])
-	}
-	if err == nil {
-		isSignOfLife := fmt.Sprintf("(SELECT %s FROM %s l WHERE l.key = words.rowid)", tables.IsSignOfLife, p.rows)
-		err = p.readRows(ctx, p.latestRows(tagNode, "", isSignOfLife, 1), nodes, keepLatest)
-	}
-	for _, e := range latest {
-		see(e)
-	}
-	return err
-}
-
-func (p presences) lastInBlocks(ctx context.Context, nodes []int64) ([]store.Entry, error) {
-	if !p.hasBlocks || len(nodes) == 0 {
-		return nil, nil
+	if len(nodes) == 0 {
+		return nil
 	}
 	runs, err := p.runsOf(ctx, nodes)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	c := everything()
 	c.after = c.before(p.last)
@@ -74,16 +49,21 @@ func (p presences) lastInBlocks(ctx context.Context, nodes []int64) ([]store.Ent
 	c.isWanted = func(r *block.Record) bool {
 		return !goodbye.IsBackdated(&zrelog.Record{Event: r.Event, Time: r.Time, Run: runs[r.Source]})
 	}
-	const selectLifetimes = "SELECT min(coalesce(first_filed, 0)), max(alive_filed) FROM nodes WHERE id IN (SELECT value FROM json_each(?))"
-	if err := p.QueryRowContext(ctx, selectLifetimes, jsonList(nodes)).Scan(&c.since, &c.until); err != nil {
-		return nil, err
+	if p.hasBlocks { // In version 3, the lifetimes may be missing or outdated.
+		const selectLifetimes = "SELECT min(coalesce(first_filed, 0)), max(alive_filed) FROM nodes WHERE id IN (SELECT value FROM json_each(?))"
+		if err := p.QueryRowContext(ctx, selectLifetimes, jsonList(nodes)).Scan(&c.since, &c.until); err != nil {
+			return err
+		}
 	}
-	blocks := view{p.reader, layout{hasBlocks: true}}
-	hits, err := blocks.findLatestOfEach(ctx, c)
+	hits, err := p.findLatestOfEach(ctx, c)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return p.entries(ctx, hits)
+	entries, err := p.entries(ctx, hits)
+	for i := range entries {
+		see(&entries[i])
+	}
+	return err
 }
 
 // runsOf returns the starts of the runs of nodes, by source.
@@ -105,15 +85,15 @@ func (p presences) About(ctx context.Context, nodes []int64, see func(*store.Ent
 	if err := p.readFacts(ctx, inFacts, nodes, see); err != nil {
 		return err
 	}
-	events := fmt.Sprintf(` AND ("%s%d" OR "%[1]s%[3]d")`, tagEvent, zrelog.Enter, zrelog.Exit)
-	return p.readRows(ctx, p.latestRows(tagPeer, events, "true", tables.LatestReports), nodes, see)
+	inRows := fmt.Sprintf("(SELECT key, row_number() OVER (PARTITION BY peer ORDER BY key DESC) AS age FROM %s %s AND event IN (3,4) AND "+
+		"+peer IN (SELECT value FROM json_each($1)) AND key <= $2) latest CROSS JOIN %[1]s r ON r.key = latest.key AND age <= %[3]d",
+		p.rows, wherePresence, tables.LatestReports)
+	return p.readRows(ctx, inRows, nodes, see)
 }
 
-// latestRows returns the SQL that selects the last rows with each node's tag that also match more, and meet a condition.
-func (p presences) latestRows(tag, more, condition string, limit int) string {
-	return fmt.Sprintf(`json_each($1) j CROSS JOIN %s r ON r.key IN (SELECT rowid FROM words `+
-		`WHERE words MATCH '"%s' || j.value || '"%s' AND rowid <= $2 AND %s ORDER BY rowid DESC LIMIT %d)`, p.rows, tag, more, condition, limit)
-}
+// wherePresence selects rows of version 3 by their index. SQLite uses a partial index only for a query that repeats its
+// condition exactly.
+const wherePresence = "INDEXED BY presences WHERE event IN (1,2,3,4,7,8,9,12)"
 
 func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
 	peer := "peer"
@@ -123,8 +103,7 @@ func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.E
 	pairs := "node IN (SELECT value FROM json_each($1)) AND " + peer + " IN (SELECT value FROM json_each($1))"
 	inFacts := "(SELECT node, peer, grp, event, max(at) AS at FROM facts WHERE " + pairs + " AND at <= $2 " +
 		"GROUP BY node, peer, grp, event) CROSS JOIN facts r USING (node, peer, grp, event, at)"
-	// SQLite uses a partial index only for a query that repeats its condition exactly.
-	inRows := "(SELECT max(key) AS key FROM " + p.rows + " INDEXED BY presences WHERE event IN (1,2,3,4,7,8,9,12) AND event <> 12 AND " +
+	inRows := "(SELECT max(key) AS key FROM " + p.rows + " " + wherePresence + " AND event <> 12 AND " +
 		pairs + " AND key <= $2 GROUP BY node, peer, grp, event) latest CROSS JOIN " + p.rows + " r ON r.key = latest.key"
 	if err := p.readFacts(ctx, inFacts, nodes, see); err != nil {
 		return err

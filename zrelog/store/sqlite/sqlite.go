@@ -56,7 +56,7 @@ type Store struct {
 
 	upgrading   sync.WaitGroup
 	stopUpgrade context.CancelFunc // nil if none was started
-	isShrinking atomic.Bool        // an upgrade is making progress
+	isUpgrading atomic.Bool        // an upgrade in the background is making progress
 
 	reserveFile *os.File // has the reserve; may be nil
 
@@ -76,14 +76,9 @@ var _ store.Store = (*Store)(nil)
 
 // Open opens the log in the file at path. Unless o.ReadOnly is set, it upgrades a file to version 3.
 //
-// Unless o.Existing is set too, or another program holds the lock of Options.Lock, it then upgrades the file to version
-// 4, which release 0.9.0 cannot open. The records are converted in the background, while the log is used.
-func Open(ctx context.Context, path string, o Options) (*Store, error) {
-	return open(ctx, path, o, blocksVersion)
-}
-
-// open is like Open, but creates and upgrades the log only up to that version.
-func open(ctx context.Context, path string, o Options, version int) (_ *Store, err error) {
+// The first write upgrades it to version 4. Unless o.Existing is set too, Open does that itself, and converts the records
+// in the background, while the log is used.
+func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	if !sqlitefile.Available {
 		return nil, sqlitefile.ErrUnavailable
 	}
@@ -107,7 +102,7 @@ func open(ctx context.Context, path string, o Options, version int) (_ *Store, e
 			return nil, err
 		}
 		s.adoptReserve()
-		s.w, err = newWriterAfterCrash(ctx, path, o, version)
+		s.w, err = newWriterAfterCrash(ctx, path, o)
 		if err != nil {
 			return nil, s.wrapError(err)
 		}
@@ -117,10 +112,7 @@ func open(ctx context.Context, path string, o Options, version int) (_ *Store, e
 		return s, err
 	}
 	if !o.ReadOnly {
-		if !o.Existing { // A program that only moves or prunes a log should not wait for them.
-			s.prepareLifetimes(ctx)
-		}
-		if !o.Existing && version == blocksVersion && ctx.Err() == nil {
+		if !o.Existing && ctx.Err() == nil {
 			s.startUpgrade(ctx)
 		}
 		return s, ctx.Err()

@@ -30,15 +30,10 @@ const hasOnlyPosition = "n.first_filed IS " + emptyLifetime + " AND n.id NOT IN 
 // StartSuccessor creates a log at path that continues the one that was moved from there to previous. It has no
 // records, but its Last method knows the latest run of the store.MaxIdle nodes that were heard most recently. It gets
 // the owner and the permissions of previous, and is not created if that is impossible. Its owner may always write.
-// If previous has version 3, so has the new log, because its collector may know no other.
 func StartSuccessor(ctx context.Context, path, previous string) error {
 	old, err := Open(ctx, previous, Options{Existing: true})
 	if err != nil {
 		return err
-	}
-	version := rowsVersion
-	if old.w.layout.hasBlocks {
-		version = blocksVersion
 	}
 	access := disk.AccessOf(old.w.file)
 	access.Mode |= 0o600 // The old log may have been made read-only for the archive.
@@ -49,7 +44,7 @@ func StartSuccessor(ctx context.Context, path, previous string) error {
 	if err := createWithAccess(path, access); err != nil {
 		return err
 	}
-	s, err := open(ctx, path, Options{}, version)
+	s, err := Open(ctx, path, Options{})
 	if err != nil {
 		return err
 	}
@@ -110,9 +105,6 @@ func (w *writer) addPositions(ctx context.Context, positions []position) error {
 		if err := w.exec(ctx, updateLast, p.last, source); err != nil {
 			return err
 		}
-	}
-	if !w.hasLifetimes {
-		return nil
 	}
 	return w.exec(ctx, "UPDATE nodes SET first_filed = "+emptyLifetime+" WHERE first_filed IS NULL")
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 )
 
@@ -20,53 +19,27 @@ const (
 // upgradeBackoff is the delay after a step has failed, as on a full disk.
 var upgradeBackoff = backoff.Policy{First: 5 * time.Second, Max: 10 * time.Minute}
 
-// startUpgrade upgrades the log to version 4 in the background, unless that is done, or a collector of version 3 may be
-// using it.
+// startUpgrade upgrades the log to version 4 in the background, unless that is done.
 func (s *Store) startUpgrade(ctx context.Context) {
-	if s.w.layout.isUpgraded() || !s.w.layout.hasBlocks && !s.isOnlyCollector() {
+	if s.w.layout.isUpgraded() {
 		return
 	}
 	ctx, s.stopUpgrade = context.WithCancel(context.WithoutCancel(ctx))
-	err := s.begin(ctx) // before the first records arrive
-	s.isShrinking.Store(err == nil)
-	s.upgrading.Go(func() {
-		defer s.isShrinking.Store(false)
-		s.upgrade(ctx)
-	})
+	s.isUpgrading.Store(s.begin(ctx) == nil) // before the first records arrive
+	s.upgrading.Go(func() { s.upgrade(ctx) })
 }
 
-func (s *Store) isOnlyCollector() bool {
-	if s.opt.Lock != nil {
-		return true
-	}
-	path, err := disk.PrepareStore(s.path)
-	if err != nil {
-		return false
-	}
-	lock, err := disk.LockBeside(path)
-	_ = lock.Close() // It may be nil, and was not written.
-	return err == nil
-}
-
-// begin changes the version of the log.
+// begin changes the version of the log, as any transaction does.
 func (s *Store) begin(ctx context.Context) error {
-	return s.write(ctx, func(ctx context.Context, w *writer) error {
-		if w.layout.hasBlocks {
-			return nil
-		}
-		// From now on, they cannot be rebuilt.
-		if err := w.addLifetimes(ctx, s.opt.Logger); err != nil {
-			return err
-		}
-		return w.alter(ctx, beginBlocks)
-	})
+	return s.write(ctx, func(context.Context, *writer) error { return nil })
 }
 
 func (s *Store) upgrade(ctx context.Context) {
 	s.opt.Logger.Warn("upgrading the log in the background, to a format that zyre 0.9.0 cannot open", "file", s.path)
 	for retry := upgradeBackoff.First; ; retry = upgradeBackoff.Next(retry) {
+		s.isUpgrading.Store(true)
 		err := s.upgradeInSteps(ctx)
-		s.isShrinking.Store(false)
+		s.isUpgrading.Store(false)
 		if err == nil {
 			s.opt.Logger.Warn("the log is upgraded", "file", s.path)
 			return
@@ -80,12 +53,22 @@ func (s *Store) upgrade(ctx context.Context) {
 	}
 }
 
+// finishUpgrade upgrades the log, unless that is done.
+func (s *Store) finishUpgrade(ctx context.Context) error {
+	var l layout
+	err := s.view(ctx, func(v view) error {
+		l = v.layout
+		return nil
+	})
+	if err != nil || l.isUpgraded() {
+		return err
+	}
+	return s.upgradeInSteps(ctx)
+}
+
 // upgradeInSteps moves the rows into blocks, and then removes their index. The log is complete after each transaction,
 // and the file does not grow, because the blocks use the pages that the rows have freed.
 func (s *Store) upgradeInSteps(ctx context.Context) error {
-	if err := s.begin(ctx); err != nil {
-		return err
-	}
 	for more := true; more; {
 		err := s.writeStep(ctx, upgradeStep, func(ctx context.Context, w *writer, kib int64) (err error) {
 			more, err = w.upgradeStep(ctx, kib)
@@ -95,7 +78,6 @@ func (s *Store) upgradeInSteps(ctx context.Context) error {
 			err = s.shrink(ctx) // New records and the next step need the space.
 		}
 		if err == nil {
-			s.isShrinking.Store(true)
 			err = clock.Sleep(ctx, upgradePause)
 		}
 		if err != nil {
@@ -121,7 +103,7 @@ func (s *Store) upgradeInSteps(ctx context.Context) error {
 // upgradeStep reports whether another one is needed.
 func (w *writer) upgradeStep(ctx context.Context, kib int64) (more bool, err error) {
 	switch {
-	case !w.layout.hasBlocks || !w.layout.hasWords:
+	case !w.layout.hasWords:
 		return false, nil
 	case w.layout.rows != "":
 		return true, w.sealRows(ctx, int(kib<<10))

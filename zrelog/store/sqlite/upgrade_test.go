@@ -14,11 +14,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"modernc.org/sqlite"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -27,15 +25,6 @@ import (
 
 // AwaitUpgrade waits until the upgrade that Open has started is complete.
 func (s *Store) AwaitUpgrade() { s.upgrading.Wait() }
-
-// CreateVersion3 creates a log of that version.
-func CreateVersion3(t *testing.T, records []zrelog.Record) (path string) {
-	path = filepath.Join(t.TempDir(), "log.db")
-	s := check.Must(open(t.Context(), path, Options{}, rowsVersion))
-	check.NoError(t, s.Append(t.Context(), records))
-	check.NoError(t, s.Close())
-	return path
-}
 
 // Entries returns the whole log.
 func Entries(t *testing.T, s *Store) (all []store.Entry) {
@@ -48,30 +37,37 @@ func Entries(t *testing.T, s *Store) (all []store.Entry) {
 
 func layoutOf(t *testing.T, s *Store) layout { return check.Must(readLayout(t.Context(), s.read)) }
 
-func TestOnlyTheCollectorUpgrades(t *testing.T) {
+func TestReadingAndRotatingLeaveAnArchiveInVersion3(t *testing.T) {
 	t.Parallel()
 	path := CreateVersion3(t, numbered(0, 10))
-	lock := check.Must(disk.LockBeside(path))
-	defer lock.Close()
-	for _, o := range []Options{{ReadOnly: true}, {Existing: true}, {Existing: true, Lock: lock.File}, {}} {
+	next := filepath.Join(t.TempDir(), "next.db")
+	check.NoError(t, StartSuccessor(t.Context(), next, path))
+	for _, o := range []Options{{ReadOnly: true}, {Existing: true}} {
 		s := check.Must(Open(t.Context(), path, o))
-		s.AwaitUpgrade()
+		check.Must(s.Snapshot(t.Context(), modelStart))
+		check.Equal(t, "its records", len(Entries(t, s)), 10)
 		check.Equal(t, fmt.Sprintf("the layout with %+v", o), layoutOf(t, s), layout{rows: "records", hasWords: true})
 		check.NoError(t, s.Close())
 	}
-	next := filepath.Join(t.TempDir(), "next.db")
-	check.NoError(t, StartSuccessor(t.Context(), next, path))
-	reader := check.Must(Open(t.Context(), next, Options{ReadOnly: true}))
+	s := check.Must(Open(t.Context(), next, Options{ReadOnly: true}))
+	defer s.Close()
+	check.Equal(t, "the layout of its successor", layoutOf(t, s), layout{hasBlocks: true})
+}
+
+func TestWritingUpgradesALog(t *testing.T) {
+	t.Parallel()
+	path := CreateVersion3(t, numbered(0, 10))
+	reader := check.Must(Open(t.Context(), path, Options{ReadOnly: true}))
 	defer reader.Close()
-	check.Equal(t, "whether its successor has blocks", layoutOf(t, reader).hasBlocks, false)
-	for path, o := range map[string]Options{path: {Lock: lock.File}, next: {}} {
-		s := check.Must(Open(t.Context(), path, o))
-		s.AwaitUpgrade()
-		check.Equal(t, "the layout after an upgrade", layoutOf(t, s), layout{hasBlocks: true})
-		check.NoError(t, s.Append(t.Context(), numbered(10, 1)))
-		check.NoError(t, s.Close())
-	}
-	check.Equal(t, "what an earlier reader finds", len(Entries(t, reader)), 1)
+	s := check.Must(Open(t.Context(), path, Options{Existing: true}))
+	defer s.Close()
+	last := numbered(10, 1)
+	check.NoError(t, s.Append(t.Context(), last))
+	check.Equal(t, "the layout after Append", layoutOf(t, s), layout{hasBlocks: true, rows: "unsealed", hasWords: true})
+	check.Equal(t, "what an earlier reader finds", len(Entries(t, reader)), 11)
+	check.Equal(t, "removed", check.Must(s.Prune(t.Context(), store.Retention{Before: timeOf(micros(&last[0]))})), 10)
+	check.Equal(t, "the layout after Prune", layoutOf(t, s), layout{hasBlocks: true})
+	check.Equal(t, "what it finds then", len(Entries(t, reader)), 1)
 }
 
 func TestAnUpgradeNeedsNoSpaceAndKeepsEveryPlace(t *testing.T) {
@@ -92,7 +88,7 @@ func TestAnUpgradeNeedsNoSpaceAndKeepsEveryPlace(t *testing.T) {
 	}
 	s.Bound(t, int(size/4096)+10)
 	check.NoError(t, s.begin(t.Context()))
-	s.isShrinking.Store(true)
+	s.isUpgrading.Store(true)
 	check.Equal(t, "pruned during the upgrade", check.Must(s.Prune(t.Context(), store.Retention{Bytes: size / 2})), 0)
 	check.NoError(t, s.upgradeInSteps(t.Context()))
 	check.Equal(t, "the records", Entries(t, s), want)
@@ -106,17 +102,6 @@ func TestAnUpgradeNeedsNoSpaceAndKeepsEveryPlace(t *testing.T) {
 	if now := check.Must(os.Stat(path)).Size(); now > size/2 {
 		t.Errorf("the file has %d bytes, and had %d", now, size)
 	}
-}
-
-func TestVersion3HasOnlyItsOwnRuleForFiling(t *testing.T) {
-	t.Parallel()
-	late := numbered(0, 1)
-	late[0].Time -= int64(50 * time.Hour)
-	late[0].Filing = zrelog.FileByTime
-	s := check.Must(Open(t.Context(), CreateVersion3(t, late), Options{ReadOnly: true}))
-	defer s.Close()
-	found := check.Must(s.Query(t.Context(), store.Filter{Since: modelStart})).Entries
-	check.Equal(t, "the filing time", store.Filed(&found[0].Record), late[0].Received)
 }
 
 func TestNothingIsPrunedBySizeWhenAnUpgradeStarts(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"time"
 
@@ -22,17 +23,16 @@ type writer struct {
 	conn *sql.Conn
 	stmt map[string]*sql.Stmt
 	ids  *tables.Numbers
+	log  *slog.Logger
 	// layout is that of the current transaction, or of the last one.
 	layout layout
 
-	hasLifetimes      bool // the lifetimes in the file are up to date
-	hasTriedLifetimes bool // see prepareLifetimes
-	addsRecords       bool // in the current transaction
+	addsRecords bool // in the current transaction
 }
 
-// newWriter opens a log, or creates one of that version.
-func newWriter(ctx context.Context, path string, o Options, version int) (w *writer, err error) {
-	w = &writer{path: path, stmt: map[string]*sql.Stmt{}}
+// newWriter opens a log, or creates one.
+func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
+	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, log: o.Logger}
 	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
 		if _, err := disk.PrepareDatabase(path); err != nil {
@@ -45,7 +45,7 @@ func newWriter(ctx context.Context, path string, o Options, version int) (w *wri
 	}
 	w.conn, err = w.db.Conn(ctx)
 	if err == nil {
-		err = w.setUp(ctx, o, version)
+		err = w.setUp(ctx, o)
 	}
 	if err == nil {
 		w.file, err = os.Stat(path)
@@ -59,7 +59,7 @@ func newWriter(ctx context.Context, path string, o Options, version int) (w *wri
 
 // setUp configures the connection and upgrades the schema. It does not change a file that
 // is not a log.
-func (w *writer) setUp(ctx context.Context, o Options, version int) error {
+func (w *writer) setUp(ctx context.Context, o Options) error {
 	switch v, err := versionOf(ctx, w.conn); {
 	case err != nil:
 		return err
@@ -80,7 +80,11 @@ func (w *writer) setUp(ctx context.Context, o Options, version int) error {
 			return err
 		}
 	}
-	err := migrate(ctx, w.conn, version)
+	if err := migrate(ctx, w.conn); err != nil {
+		return err
+	}
+	// That was the last large sort. Later statements must work even if the temporary directory is full or read-only.
+	_, err := w.conn.ExecContext(ctx, "PRAGMA temp_store = MEMORY")
 	if err == nil {
 		w.layout, err = readLayout(ctx, w.conn)
 	}
@@ -96,12 +100,23 @@ func (w *writer) alter(ctx context.Context, script string) error {
 	return err
 }
 
-// updateLayout must be called when a transaction begins.
+// updateLayout must be called when a transaction begins. It changes a log of version 3 to version 4, whose rows an
+// upgrade then moves into blocks.
 func (w *writer) updateLayout(ctx context.Context) (err error) {
-	if !w.layout.isUpgraded() {
-		w.layout, err = readLayout(ctx, w.conn)
+	if w.layout.isUpgraded() {
+		return nil
 	}
-	w.hasLifetimes = w.hasLifetimes || w.layout.hasBlocks
+	if w.layout, err = readLayout(ctx, w.conn); err != nil || w.layout.hasBlocks {
+		return err
+	}
+	// From now on, they cannot be rebuilt.
+	if err := w.addLifetimes(ctx); err != nil {
+		return err
+	}
+	if err := w.alter(ctx, beginBlocks); err != nil {
+		return err
+	}
+	w.layout, err = readLayout(ctx, w.conn)
 	return err
 }
 

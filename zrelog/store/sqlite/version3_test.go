@@ -3,16 +3,38 @@ package sqlite
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
+	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-// appendRows adds records to a log of version 3, which this program may not upgrade.
+// CreateVersion3 creates a log of that version.
+func CreateVersion3(t *testing.T, records []zrelog.Record) (path string) {
+	path = filepath.Join(t.TempDir(), "log.db")
+	header := fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d;", applicationID, rowsVersion)
+	db := check.Must(sql.Open("sqlite", path))
+	check.Must(db.Exec("PRAGMA auto_vacuum = INCREMENTAL;" + strings.Join(steps[:], "") + lifetimeColumns + header))
+	check.NoError(t, db.Close())
+	s := check.Must(Open(t.Context(), path, Options{Existing: true}))
+	s.appendVersion3(t, records)
+	check.NoError(t, s.Close())
+	return path
+}
+
+// appendVersion3 adds records as release 0.9.0 does, except that the full-text index gets no tags.
+func (s *Store) appendVersion3(t *testing.T, records []zrelog.Record) {
+	check.NoError(t, writeTx(t.Context(), s.w.conn, func() error { return s.w.appendRows(t.Context(), records) }))
+}
+
 func (w *writer) appendRows(ctx context.Context, records []zrelog.Record) error {
 	records = slices.Clone(records)
 	for i := range records {
@@ -60,36 +82,5 @@ func (w *writer) insertRow(ctx context.Context, key int64, r *zrelog.Record, c *
 	if err != nil {
 		return err
 	}
-	words := fmt.Appendf(store.AppendRecord(nil, r), " %s%d %s%d", tagNode, c.Node, tagEvent, r.Event)
-	if c.Peer != 0 {
-		words = fmt.Appendf(words, " %s%d", tagPeer, c.Peer)
-	}
-	if c.Group != 0 {
-		words = fmt.Appendf(words, " %s%d", tagGroup, c.Group)
-	}
-	if r.Level < zrelog.Info {
-		words = fmt.Appendf(words, " %s%d", tagLevel, r.Level)
-	}
-	return w.exec(ctx, "INSERT INTO words(rowid, w) VALUES(?,?)", key, string(words))
-}
-
-// removeRows deletes rows and their words.
-func (w *writer) removeRows(ctx context.Context, rows []*block.Record) error {
-	// mergePages is how many pages of the full-text index a step may merge, which frees those of removed words.
-	const mergePages = 200
-	if len(rows) == 0 {
-		return nil
-	}
-	keys := make([]int64, len(rows))
-	for i, r := range rows {
-		keys[i] = r.Place.At*slots + r.Place.Seq
-	}
-	err := w.exec(ctx, "DELETE FROM "+w.layout.rows+" WHERE key IN (SELECT value FROM json_each(?))", jsonList(keys))
-	if err != nil {
-		return err
-	}
-	if err := w.exec(ctx, "DELETE FROM words WHERE rowid IN (SELECT value FROM json_each(?))", jsonList(keys)); err != nil {
-		return err
-	}
-	return w.exec(ctx, "INSERT INTO words(words, rank) VALUES('merge', ?)", mergePages)
+	return w.exec(ctx, "INSERT INTO words(rowid, w) VALUES(?,?)", key, string(store.AppendRecord(nil, r)))
 }

@@ -4,9 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -17,26 +15,11 @@ import (
 // Version 3 has a row for each record, whose key is its filing time in µs times slots, plus a counter. Further records
 // of that microsecond use the keys of later ones, up to maxKeyShift later.
 //
-// The full-text index words has the words of each row, and tags for its other fields. It only narrows a scan, so that
-// an archive that is never upgraded stays fast to search.
+// This program only reads such rows, and ignores their full-text index, which is the table words.
 const (
 	slots       = 1024
 	maxKeyShift = 1_000_000
 )
-
-// Tags cannot occur in text: tagSign is neither a letter nor a digit, but the tokenizer of the index treats every
-// non-ASCII character as part of a word.
-const (
-	tagSign  = "¤"
-	tagNode  = tagSign + "n"
-	tagPeer  = tagSign + "p"
-	tagGroup = tagSign + "g"
-	tagEvent = tagSign + "e"
-	tagLevel = tagSign + "l" // only for levels that are more severe than Info
-)
-
-// maxTags is the number of alternatives above which a scan is faster than the index.
-const maxTags = 2 * store.MaxChoices
 
 // rowColumns selects the columns for scanRow.
 const rowColumns = "SELECT r.key, r.source, r.node, r.peer, r.grp, r.level, r.event, r.time, r.received, r.filed, r.seq, r.flags, r.text, r.attrs "
@@ -74,16 +57,8 @@ func newRowSource(ctx context.Context, v view, c *criteria) (*rowSource, error) 
 	if c.isOldestFirst || c.after.IsZero() || last < c.after.At {
 		last = min(last+maxKeyShift, block.MaxMicros)
 	}
-	args := []any{min(first, block.MaxMicros) * slots, max(last, 0)*slots + slots - 1}
-	from, key := "FROM "+v.rows+" r WHERE", "r.key"
-	if match := c.match(); match != "" {
-		from = "FROM words CROSS JOIN " + v.rows + " r ON r.key = words.rowid WHERE words MATCH ?3 AND"
-		key = "words.rowid"
-		args = append(args, match)
-	}
-	// The index still has the rows that were moved into blocks, which are the oldest.
-	rows, err := v.QueryContext(ctx, fmt.Sprintf("%s%s %s BETWEEN max(?1, (SELECT min(key) FROM %s)) AND ?2 ORDER BY %[3]s %[5]s",
-		rowColumns, from, key, v.rows, c.direction()), args...)
+	rows, err := v.QueryContext(ctx, rowColumns+"FROM "+v.rows+" r WHERE r.key BETWEEN ? AND ? ORDER BY r.key "+c.direction(),
+		min(first, block.MaxMicros)*slots, max(last, 0)*slots+slots-1)
 	return &rowSource{rows: rows, batch: 2}, err
 }
 
@@ -117,49 +92,3 @@ func (s *rowSource) read(ctx context.Context) (*part, error) {
 }
 
 func (s *rowSource) close() { _ = s.rows.Close() } // It has only read.
-
-// indexedTerms returns the words of f to look up in the full-text index. For a prefix, the index collects the
-// positions of all matching words on every query, which is slower than a scan if many records match.
-func indexedTerms(f *store.Filter) []store.Term {
-	const shortPrefix = 3
-	return slices.DeleteFunc(store.Terms(f.Text), func(t store.Term) bool {
-		return slices.ContainsFunc(t.Index()[0], func(w store.Term) bool {
-			return w.Prefix && (len(w.Word) < shortPrefix || f.Limit == store.MaxLimit)
-		})
-	})
-}
-
-// match returns the search in the full-text index, which may be empty.
-func (c *criteria) match() string {
-	var all []string
-	anyOf := func(tag string, numbers map[int64]bool) {
-		if len(numbers) == 0 || len(numbers) > maxTags {
-			return
-		}
-		var tags []string
-		for n := range numbers {
-			tags = append(tags, fmt.Sprintf(`"%s%d"`, tag, n))
-		}
-		all = append(all, "("+strings.Join(tags, " OR ")+")")
-	}
-	if c.reporters != nil {
-		anyOf(tagNode, c.reporters.Any)
-	}
-	anyOf(tagPeer, c.peers)
-	anyOf(tagGroup, c.groups)
-	events, levels := map[int64]bool{}, map[int64]bool{}
-	for _, e := range c.events {
-		events[int64(e)] = true
-	}
-	for l := int64(0); c.level != 0 && c.level < zrelog.Info && l <= int64(c.level); l++ {
-		levels[l] = true
-	}
-	anyOf(tagEvent, events)
-	anyOf(tagLevel, levels)
-	if len(c.terms) > 0 {
-		all = append(all, store.Expression(c.terms, " AND ", " OR ", func(t store.Term) string {
-			return `"` + t.Word + `"` + map[bool]string{true: "*"}[t.Prefix]
-		}))
-	}
-	return strings.Join(all, " AND ")
-}

@@ -75,4 +75,4 @@ jobs:
           ./internal/{service,shared}/engine ./{shared,letters,lease}/internal/...
       - run: go test ./beacon ./link ./zyre ./internal/transport/{stream,tunnel}
       - run: go test -run Glob ./cmd/internal/menu
-      - run: go test -tags long -run Rotat ./cmd/internal/logcmd
+      - run: go test -tags long -run Rotat ./cmd/internal/logcmd ./internal/zrelog/logfile

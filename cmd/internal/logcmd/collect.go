@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -126,8 +127,8 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		return unlessStopped(ctx, err)
 	}
 	db, _ := to.locate(true)
-	spooled := prepareSpool(ctx, s, db, c.sync, cfg.Logger)
-	defer spooled.release()
+	spooled := logfile.PrepareSpool(ctx, s, db, c.sync, cfg.Logger)
+	defer spooled.Release()
 	markStart(ctx, s, time.Now(), cfg.Logger)
 	pruned := newPrunedStore(s, c.bytes, c.age)
 	var sink collector.Resumer = pruned
@@ -152,10 +153,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		cfg.Duplicate = shown.Duplicate
 		web = p.url
 	}
-	cfg.Sink = sink
-	if spooled != nil {
-		cfg.Sink = &groupingSink{sink, spooled, lastRecords{}}
-	}
+	cfg.Sink = spooled.Group(sink)
 	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {

@@ -214,7 +214,7 @@ func TestKillingBothEndsLosesNoSteadyLine(t *testing.T) {
 			line := "none yet"
 			check.Eventually(l.T, "the latest line is delayed", func() bool {
 				l.collector.Signal(syscall.SIGSTOP)
-				if spooled, _ := os.ReadFile(l.db() + spoolSuffix); strings.Contains(string(spooled), line) {
+				if spooled, _ := os.ReadFile(l.db() + "-spool"); strings.Contains(string(spooled), line) {
 					return true
 				}
 				l.collector.Signal(syscall.SIGCONT)
@@ -228,7 +228,7 @@ func TestKillingBothEndsLosesNoSteadyLine(t *testing.T) {
 			if next == "collector" {
 				l.collect("none")
 				l.stop()
-				check.Equal(l.T, "a spool is left", disk.Exists(l.db()+spoolSuffix), false)
+				check.Equal(l.T, "a spool is left", disk.Exists(l.db()+"-spool"), false)
 			}
 			l.wantLines(written)
 		}

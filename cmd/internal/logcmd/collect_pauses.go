@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/page"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -35,7 +36,7 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	if last == 0 {
 		return
 	}
-	p := logpause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
+	p := logpause.Pause{From: min(logfile.CollectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
 	if err := s.Append(ctx, []zrelog.Record{pauseRecord(p)}); err != nil {
 		log.Warn("cannot record the collector's start", "err", err)
 	}

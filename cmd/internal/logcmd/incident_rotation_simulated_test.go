@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,7 +20,7 @@ func TestThePageKnowsTheLinksAfterARotationAndARestart(t *testing.T) {
 		"while stopped": func(in *incident) {
 			in.do(in.actors[0], stopped)
 			check.NoError(in.t, in.store.Close())
-			check.NoError(in.t, rotateStore(in.t.Context(), in.db, in.db+".old", in.config.Logger))
+			check.NoError(in.t, logfile.Rotate(in.t.Context(), in.db, in.db+".old", in.config.Logger))
 			in.store = check.Must(sqlite.Open(in.t.Context(), in.db, sqlite.Options{}))
 		},
 		"while running": func(in *incident) {

@@ -15,13 +15,12 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
 const (
-	// tokenSuffix is appended to the log's path to name the file of the token that a collector creates.
-	tokenSuffix = "-page.token"
 	// tokenName is that file's name in a directory that does not contain the log.
-	tokenName = "log" + tokenSuffix
+	tokenName = "log" + logfile.TokenSuffix
 	// minToken is the minimum token length in bytes.
 	minToken = 16
 )
@@ -66,7 +65,7 @@ func ownToken(db string, log *slog.Logger) pageToken {
 func tokenFiles(db string) (files []string, err error) {
 	if db != "" {
 		if db, err = disk.PrepareStore(db); err == nil {
-			files = append(files, db+tokenSuffix)
+			files = append(files, db+logfile.TokenSuffix)
 		}
 	}
 	if dir := stateDir(); dir != "" {
@@ -119,7 +118,7 @@ func loadToken(file string) (pageToken, error) {
 		return pageToken{}, disk.Explain(file, err)
 	case !entry.Mode().IsRegular():
 		return pageToken{}, fmt.Errorf("%s is not a regular file: move it away", file)
-	case isPlanted(file, entry):
+	case logfile.IsPlanted(file, entry):
 		return pageToken{}, fmt.Errorf("%s belongs to another user: move it away", file)
 	}
 	return readToken(file, textfile.OwnerReads)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
 func newLogRotate() *cobra.Command {
@@ -36,7 +37,7 @@ When the command exits, FILE is complete and no program has it open.`,
 			if err != nil {
 				return err
 			}
-			return rotateStore(cmd.Context(), db, args[0], log)
+			return logfile.Rotate(cmd.Context(), db, args[0], log)
 		},
 	}
 	cli.PathVar(cmd.Flags(), &db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
@@ -79,9 +80,9 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
-		return createLogFile(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+		return logfile.Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
-		return openLogFile(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
+		return logfile.Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 	}
 	return nil, console.Usagef("no log specified: pass --db FILE (or set $%s) or --dsn DSN (or set $%s)", envLogDB, envLogDSN)
 }

@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"context"
@@ -67,15 +67,15 @@ func crashWith(t *testing.T, lines ...uint64) string {
 	for _, seq := range lines {
 		check.NoError(t, s.add([]zrelog.Record{line(seq)}))
 	}
-	s.release()
+	s.Release()
 	return db
 }
 
 // restart starts and stops a collector's spool, and returns whether it could be used, and the warnings.
 func restart(t *testing.T, log *memoryLog, db string, isSynced bool) (isUsed bool, warnings string) {
 	var logged strings.Builder
-	s := prepareSpool(t.Context(), log, db, isSynced, slog.New(slog.NewTextHandler(&logged, nil)))
-	s.release()
+	s := PrepareSpool(t.Context(), log, db, isSynced, slog.New(slog.NewTextHandler(&logged, nil)))
+	s.Release()
 	return s != nil, logged.String()
 }
 
@@ -134,7 +134,7 @@ func TestASpoolPreservesTheFilingOfItsLines(t *testing.T) {
 	lines[2].Replayed = true
 	s := check.Must(openSpool(db + spoolSuffix))
 	check.NoError(t, s.add(lines))
-	s.release()
+	s.Release()
 	var log memoryLog
 	restart(t, &log, db, false)
 	check.Equal(t, "replayed lines", log.records, lines)
@@ -170,14 +170,14 @@ func TestAnotherFileIsNeverUsedAsTheSpool(t *testing.T) {
 func TestASpoolHasTheModeOfItsLog(t *testing.T) {
 	db := crashWith(t)
 	check.NoError(t, errors.Join(os.WriteFile(db, nil, 0o600), os.Chmod(db, 0o640)))
-	defer check.Must(claimSpool(t.Context(), db, new(memoryLog))).release()
+	defer check.Must(claimSpool(t.Context(), db, new(memoryLog))).Release()
 	check.Equal(t, "mode", check.Must(os.Stat(db+spoolSuffix)).Mode(), check.Must(os.Stat(db)).Mode())
 }
 
 func TestOnlyTheNextRecordsOfARunAreSpooled(t *testing.T) {
 	log := &memoryLog{records: []zrelog.Record{line(1)}}
 	sink := groupingSink{log, check.Must(openSpool(crashWith(t) + spoolSuffix)), lastRecords{}}
-	defer sink.spool.release()
+	defer sink.spool.Release()
 	check.NoError(t, sink.SpoolDelayed([]zrelog.Record{line(2), line(3)}))
 	check.Equal(t, "a GAP record", sink.SpoolDelayed([]zrelog.Record{line(0)}), errNotNext)
 	check.NoError(t, sink.Append(t.Context(), []zrelog.Record{line(2), line(3)}))
@@ -188,7 +188,7 @@ func TestOnlyTheNextRecordsOfARunAreSpooled(t *testing.T) {
 func TestOnlyACommitClearsTheSpool(t *testing.T) {
 	db, log := crashWith(t), new(memoryLog)
 	sink := groupingSink{log, check.Must(openSpool(db + spoolSuffix)), lastRecords{}}
-	defer sink.spool.release()
+	defer sink.spool.Release()
 	for seq, failure := range []error{nil, nil, errors.New("full")} {
 		records := []zrelog.Record{line(uint64(seq + 1))}
 		check.NoError(t, sink.SpoolDelayed(records))
@@ -203,7 +203,7 @@ func TestCommandsCompleteTheLogOfAKilledCollector(t *testing.T) {
 	count := func(db string) (records int64, warnings string) {
 		var logged strings.Builder
 		opt := sqlite.Options{ReadOnly: true, Logger: slog.New(slog.NewTextHandler(&logged, nil))}
-		log := check.Must(openLogFile(t.Context(), db, opt))
+		log := check.Must(Open(t.Context(), db, opt))
 		defer log.Close()
 		return check.Must(store.Totals(t.Context(), log)).Records, logged.String()
 	}
@@ -216,7 +216,7 @@ func TestCommandsCompleteTheLogOfAKilledCollector(t *testing.T) {
 		var running []*disk.Locked
 		switch tt.situation {
 		case "rotated":
-			check.NoError(t, rotateStore(t.Context(), db, db+".old", slog.New(slog.DiscardHandler)))
+			check.NoError(t, Rotate(t.Context(), db, db+".old", slog.New(slog.DiscardHandler)))
 			db += ".old"
 		case "running":
 			running = []*disk.Locked{check.Must(disk.LockBeside(db)), check.Must(openSpool(db + spoolSuffix)).file}

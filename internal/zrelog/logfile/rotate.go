@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"context"
@@ -21,17 +21,20 @@ import (
 const (
 	// requestSuffix is appended to the log's path to name the request file.
 	requestSuffix = "-rotate"
-	// rotateTimeout is how long rotateStore waits for other programs to close the log.
+	// rotateTimeout is how long Rotate waits for other programs to close the log.
 	rotateTimeout = 20 * time.Second
 	// rotateRetry is how often the files are checked during a rotation.
 	rotateRetry = 100 * time.Millisecond
 )
 
+// TokenSuffix is appended to the log's path to name the file with the token of its collector's page.
+const TokenSuffix = "-page.token"
+
 var errLogOpen = errors.New("another program has the log open")
 
-// rotateStore renames the log db to a new name as soon as no program has it open. A running collector is
-// asked to close it. rotateStore then starts the next log. It gives up after rotateTimeout, or when ctx is done.
-func rotateStore(ctx context.Context, db, to string, log *slog.Logger) (err error) {
+// Rotate renames the log db to a new name as soon as no program has it open. A running collector is
+// asked to close it. Rotate then starts the next log. It gives up after rotateTimeout, or when ctx is done.
+func Rotate(ctx context.Context, db, to string, log *slog.Logger) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
 	defer cancel()
 	if _, err := os.Stat(db); errors.Is(disk.Explain(db, err), fs.ErrNotExist) {
@@ -90,7 +93,7 @@ func checkNewName(db, to string) error {
 	if err != nil {
 		return err
 	}
-	for _, suffix := range []string{requestSuffix, spoolSuffix, tokenSuffix, "-wal", "-shm", "-journal", ".lock"} {
+	for _, suffix := range []string{requestSuffix, spoolSuffix, TokenSuffix, "-wal", "-shm", "-journal", ".lock"} {
 		if strings.EqualFold(whole, db+suffix) {
 			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
 		}

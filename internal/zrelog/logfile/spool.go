@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"bytes"
@@ -32,9 +32,9 @@ const (
 
 var errNotSpool = errors.New("this is not a spool that this version of zyre can read: upgrade zyre, or move the file away")
 
-// A spool is a locked file with the records whose commit a collector is delaying. It is never flushed, so it survives
+// A Spool is a locked file with the records whose commit a collector is delaying. It is never flushed, so it survives
 // what a commit without --sync survives, and costs far less. It is not safe for concurrent use.
-type spool struct {
+type Spool struct {
 	file    *disk.Locked
 	size    int64 // the bytes added since it was last cleared
 	encoder zrelog.Encoder
@@ -42,7 +42,7 @@ type spool struct {
 }
 
 // openSpool opens or creates the spool at path. The error matches disk.ErrInUse if another program has it.
-func openSpool(path string) (*spool, error) {
+func openSpool(path string) (*Spool, error) {
 	flag := os.O_RDWR
 	entry, err := os.Lstat(path)
 	switch {
@@ -62,22 +62,22 @@ func openSpool(path string) (*spool, error) {
 	if opened, err := file.Stat(); entry != nil && (err != nil || !os.SameFile(entry, opened)) {
 		return nil, errors.Join(fmt.Errorf("%s was replaced while it was opened", path), file.Close())
 	}
-	return &spool{file: file}, nil
+	return &Spool{file: file}, nil
 }
 
 // isForeign reports whether someone else may have put a file where the spool belongs.
 func isForeign(path string, entry fs.FileInfo) bool {
-	return disk.HasHardLinks(entry) || isPlanted(path, entry)
+	return disk.HasHardLinks(entry) || IsPlanted(path, entry)
 }
 
-// isPlanted reports whether another user may have created the file at path in a directory that all users share.
-func isPlanted(path string, entry fs.FileInfo) bool {
+// IsPlanted reports whether another user may have created the file at path in a directory that all users share.
+func IsPlanted(path string, entry fs.FileInfo) bool {
 	dir, err := os.Stat(filepath.Dir(path))
 	return err != nil || disk.AccessOf(entry).IsPlantedIn(disk.AccessOf(dir))
 }
 
 // add appends records. After an error, the spool must be cleared before it gets more.
-func (s *spool) add(records []zrelog.Record) error {
+func (s *Spool) add(records []zrelog.Record) error {
 	s.frames = s.frames[:0]
 	if s.size == 0 {
 		s.frames = append(s.frames, spoolHeader...)
@@ -93,13 +93,13 @@ func (s *spool) add(records []zrelog.Record) error {
 }
 
 // clear empties the spool. If that fails, the log has the records that remain, so replay skips them.
-func (s *spool) clear() {
+func (s *Spool) clear() {
 	_ = s.file.Truncate(0)
 	s.size = 0
 }
 
-// release closes a collector's spool, and removes it unless it has records. It does nothing if s is nil.
-func (s *spool) release() {
+// Release closes a collector's spool, and removes it unless it has records. It does nothing if s is nil.
+func (s *Spool) Release() {
 	if s == nil {
 		return
 	}
@@ -110,7 +110,7 @@ func (s *spool) release() {
 }
 
 // read returns the records up to the first one that a crash or a power cut has damaged.
-func (s *spool) read() ([]zrelog.Record, error) {
+func (s *Spool) read() ([]zrelog.Record, error) {
 	content, err := io.ReadAll(io.NewSectionReader(s.file, 0, maxSpool))
 	if err != nil {
 		return nil, disk.Explain(s.file.Name(), err)
@@ -137,7 +137,7 @@ func (s *spool) read() ([]zrelog.Record, error) {
 }
 
 // replay stores the records that a killed collector has left in the spool, and clears it.
-func (s *spool) replay(ctx context.Context, log collector.Resumer) error {
+func (s *Spool) replay(ctx context.Context, log collector.Resumer) error {
 	records, err := s.read()
 	if err == nil {
 		records, err = unstored(ctx, log, records)

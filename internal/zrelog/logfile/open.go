@@ -1,4 +1,6 @@
-package logcmd
+// Package logfile lets a collector and other programs share a SQLite log: it batches STATUS records, spools the lines
+// whose commit is delayed, and rotates the file.
+package logfile
 
 import (
 	"context"
@@ -12,9 +14,9 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// createLogFile opens or creates the SQLite log of a collector. The store cooperates with rotateStore, and
+// Create opens or creates the SQLite log of a collector. The store cooperates with Rotate, and
 // batches STATUS records unless opt.Sync is set.
-func createLogFile(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
+func Create(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
 	s, err := openRotating(ctx, path, opt)
 	if err != nil || opt.Sync {
 		return s, err
@@ -44,9 +46,9 @@ func lockLog(path string, log *slog.Logger) (*disk.Locked, error) {
 	return lock, nil
 }
 
-// openLogFile opens an existing SQLite log. If a collector is running, it first asks it to flush its
+// Open opens an existing SQLite log. If a collector is running, it first asks it to flush its
 // batched records. If one was killed, it stores the lines from its spool.
-func openLogFile(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
+func Open(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
 	requestFlush(ctx, path)
 	spoolErr := recoverSpool(ctx, path)
 	opt.Existing = true

@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"context"
@@ -19,14 +19,14 @@ func TestRotateLeavesAnOpenLogAlone(t *testing.T) {
 	defer s.Close()
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := rotateStore(canceled, "mesh.db", "old.db", slog.New(slog.DiscardHandler)); !errors.Is(err, errLogOpen) {
+	if err := Rotate(canceled, "mesh.db", "old.db", slog.New(slog.DiscardHandler)); !errors.Is(err, errLogOpen) {
 		t.Errorf("got %v, want %v", err, errLogOpen)
 	}
 	if _, err := os.Stat("mesh.db" + requestSuffix); err == nil {
 		t.Error("the request was left behind")
 	}
 	s.Close()
-	if err := rotateStore(canceled, "mesh.db", "old.db", slog.New(slog.DiscardHandler)); err != nil {
+	if err := Rotate(canceled, "mesh.db", "old.db", slog.New(slog.DiscardHandler)); err != nil {
 		t.Errorf("a closed log was not moved: %v", err)
 	}
 }

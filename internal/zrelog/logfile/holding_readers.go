@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"cmp"
@@ -104,9 +104,9 @@ func (h *sharedHolder) Close() error {
 	return err
 }
 
-// collectedUntil returns when the previous collector stopped, given the time of its last stored
+// CollectedUntil returns when the previous collector stopped, given the time of its last stored
 // record. Both times are in Unix nanoseconds.
-func collectedUntil(s store.Store, stored int64) int64 {
+func CollectedUntil(s store.Store, stored int64) int64 {
 	h, ok := s.(*sharedHolder)
 	if !ok || h.killed.IsZero() {
 		return stored

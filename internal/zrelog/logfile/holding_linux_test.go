@@ -1,14 +1,12 @@
-package logcmd
+package logfile
 
 import (
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -18,7 +16,7 @@ import (
 func holdingLog(t *testing.T) (path string, _ *sharedHolder) {
 	t.Helper()
 	path = filepath.Join(t.TempDir(), "log.db")
-	s, err := createLogFile(t.Context(), path, sqlite.Options{})
+	s, err := Create(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +34,7 @@ func TestAReaderGetsHeldRecords(t *testing.T) {
 	if page, err := collector.Store.Query(t.Context(), store.Filter{}); err != nil || len(page.Entries) != 1 {
 		t.Fatalf("the file has %d records, %v; want only the line", len(page.Entries), err)
 	}
-	reader, err := openLogFile(t.Context(), path, sqlite.Options{ReadOnly: true})
+	reader, err := Open(t.Context(), path, sqlite.Options{ReadOnly: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,18 +53,12 @@ func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 	// A kill closes the socket and releases the lock.
 	_ = killed.readers.Close()
 	killed.Store.(*rotatingStore).lock.Close()
-	next, err := createLogFile(t.Context(), path, sqlite.Options{})
+	next, err := Create(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer next.Close()
-	markStart(t.Context(), next, time.Now().Add(time.Hour), slog.New(slog.DiscardHandler))
-	page, err := next.Query(t.Context(), store.Filter{Limit: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	e := &page.Entries[0]
-	if p, _ := logpause.Parse(e.Node, e.Received, e.Text, e.Attrs); p.From < began.Add(-time.Second).UnixNano() {
-		t.Errorf("the pause begins at %v, want about %v", time.Unix(0, p.From), began)
+	if until := time.Unix(0, CollectedUntil(next, began.Add(-time.Minute).UnixNano())); until.Before(began.Add(-time.Second)) {
+		t.Errorf("the pause begins at %v, want about %v", until, began)
 	}
 }

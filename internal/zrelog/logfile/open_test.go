@@ -1,6 +1,6 @@
 //go:build long
 
-package logcmd
+package logfile
 
 import (
 	"bytes"
@@ -10,15 +10,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
 func TestOneCollectorPerFile(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
-	first, err := createLogFile(t.Context(), "mesh.db", sqlite.Options{})
+	first, err := Create(t.Context(), "mesh.db", sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +28,7 @@ func TestOneCollectorPerFile(t *testing.T) {
 	wantRefused := func(when string) {
 		t.Helper()
 		for _, path := range spellings {
-			second, err := createLogFile(t.Context(), path, sqlite.Options{Sync: true})
+			second, err := Create(t.Context(), path, sqlite.Options{Sync: true})
 			if err == nil {
 				second.Close()
 			}
@@ -41,19 +39,19 @@ func TestOneCollectorPerFile(t *testing.T) {
 	}
 	wantRefused("at first")
 	for _, opt := range []sqlite.Options{{ReadOnly: true}, {}} {
-		other, err := openLogFile(t.Context(), "mesh.db", opt)
+		other, err := Open(t.Context(), "mesh.db", opt)
 		if err != nil {
 			t.Fatalf("opening the log with %+v beside its collector: %v", opt, err)
 		}
 		other.Close()
 	}
-	if err := rotateStore(t.Context(), "mesh.db", "old.db", slog.New(slog.DiscardHandler)); err != nil {
+	if err := Rotate(t.Context(), "mesh.db", "old.db", slog.New(slog.DiscardHandler)); err != nil {
 		t.Fatalf("rotating the log: %v", err)
 	}
 	wantRefused("after a rotation")
 
 	first.Close()
-	next, err := createLogFile(t.Context(), "mesh.db", sqlite.Options{})
+	next, err := Create(t.Context(), "mesh.db", sqlite.Options{})
 	if err != nil {
 		t.Fatalf("after the first collector has stopped: %v", err)
 	}
@@ -66,21 +64,12 @@ func TestCollectorWarnsOfALockThatItCannotOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	var logged bytes.Buffer
-	s, err := createLogFile(t.Context(), path, sqlite.Options{Logger: slog.New(slog.NewTextHandler(&logged, nil))})
+	s, err := Create(t.Context(), path, sqlite.Options{Logger: slog.New(slog.NewTextHandler(&logged, nil))})
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Close()
 	if !strings.Contains(logged.String(), "cannot lock the log") {
 		t.Errorf("logged %q, want a warning", &logged)
-	}
-}
-
-func TestStoppingACollectorThatOpensItsLogSucceeds(t *testing.T) {
-	t.Parallel()
-	db := filepath.Join(t.TempDir(), "log.db")
-	collect := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "log", "collect", "--db", db)...)
-	if code := collect.Interrupt(); code != cli.ExitOK {
-		t.Errorf("exit code %d: %s", code, collect.Stderr)
 	}
 }

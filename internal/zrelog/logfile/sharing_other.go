@@ -1,6 +1,6 @@
 //go:build !windows
 
-package logcmd
+package logfile
 
 // isSharingViolation returns false: only Windows refuses to rename an open file.
 func isSharingViolation(error) bool { return false }

@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"cmp"
@@ -30,8 +30,16 @@ var errNotNext = errors.New("the record does not follow the last one of its run"
 // groupingSink lets a collector commit lines in groups, and spools them meanwhile.
 type groupingSink struct {
 	collector.Resumer
-	spool *spool
+	spool *Spool
 	last  lastRecords // includes the spooled records
+}
+
+// Group returns a sink for the collector that commits lines to sink in groups. If s is nil, that is sink itself.
+func (s *Spool) Group(sink collector.Resumer) collector.Resumer {
+	if s == nil {
+		return sink
+	}
+	return &groupingSink{sink, s, lastRecords{}}
 }
 
 // SpoolDelayed is called by the collector, never concurrently with Append. It refuses the records that a replay
@@ -54,10 +62,10 @@ func (g *groupingSink) Append(ctx context.Context, records []zrelog.Record) erro
 	return err
 }
 
-// prepareSpool replays the spool of the SQLite log db into sink, and returns it for a groupingSink. It returns nil if
+// PrepareSpool replays the spool of the SQLite log db into sink, and returns it for Group. It returns nil if
 // each line must be committed immediately, as with PostgreSQL, where db is empty, or if isSynced: a spool does not
 // survive a power failure.
-func prepareSpool(ctx context.Context, sink collector.Resumer, db string, isSynced bool, log *slog.Logger) *spool {
+func PrepareSpool(ctx context.Context, sink collector.Resumer, db string, isSynced bool, log *slog.Logger) *Spool {
 	if db == "" {
 		return nil
 	}
@@ -69,14 +77,14 @@ func prepareSpool(ctx context.Context, sink collector.Resumer, db string, isSync
 		return nil
 	}
 	if isSynced || !isExclusive(s) {
-		s.release()
+		s.Release()
 		return nil
 	}
 	return s
 }
 
 // claimSpool opens the spool of the log db for its collector, and replays it into sink.
-func claimSpool(ctx context.Context, db string, sink collector.Resumer) (*spool, error) {
+func claimSpool(ctx context.Context, db string, sink collector.Resumer) (*Spool, error) {
 	db, err := disk.PrepareStore(db)
 	if err != nil {
 		return nil, err
@@ -94,7 +102,7 @@ func claimSpool(ctx context.Context, db string, sink collector.Resumer) (*spool,
 }
 
 // awaitSpool opens the spool of the log db once no reader is replaying it.
-func awaitSpool(ctx context.Context, db string) (*spool, error) {
+func awaitSpool(ctx context.Context, db string) (*Spool, error) {
 	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
 	defer cancel()
 	for {
@@ -106,7 +114,7 @@ func awaitSpool(ctx context.Context, db string) (*spool, error) {
 }
 
 // isExclusive reports whether the file system has locks. Otherwise a reader would replay a running collector's spool.
-func isExclusive(s *spool) bool {
+func isExclusive(s *Spool) bool {
 	second, err := disk.OpenLocked(disk.OS, s.file.Name(), os.O_RDWR, 0)
 	_ = second.Close() // it may be nil, and was not written
 	return errors.Is(err, disk.ErrInUse)

@@ -1,4 +1,4 @@
-package logcmd
+package logfile
 
 import (
 	"context"
@@ -14,10 +14,10 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// requestPollInterval is how often the collector checks for a request from rotateStore.
+// requestPollInterval is how often the collector checks for a request from Rotate.
 const requestPollInterval = 500 * time.Millisecond
 
-// rotatingStore is a SQLite log that closes its file while rotateStore requests it. Calls block
+// rotatingStore is a SQLite log that closes its file while Rotate requests it. Calls block
 // meanwhile.
 type rotatingStore struct {
 	path    string

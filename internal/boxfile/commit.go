@@ -250,10 +250,14 @@ func (t *Tx) finish(changes ...*change) error {
 	if err != nil || t.warning == "" {
 		return err
 	}
-	if _, isRepeated := f.warnings.LoadOrStore(t.warning, true); !isRepeated {
-		f.Log.Warn(t.warning)
-	}
+	f.warnOnce(t.warning)
 	return nil
+}
+
+func (f *File) warnOnce(message string, args ...any) {
+	if _, isRepeated := f.warnings.LoadOrStore(message, true); !isRepeated {
+		f.Log.Warn(message, args...)
+	}
 }
 
 func (t *Tx) write(changes []*change) error {

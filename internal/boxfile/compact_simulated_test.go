@@ -26,7 +26,7 @@ func (d *smallDisk) leave(t *testing.T, free int64) {
 	check.NoError(t, os.WriteFile(filepath.Join(d.dir, "other"), make([]byte, d.free()-free), 0o600))
 }
 
-func TestAnOldBoxShrinksOnANearlyFullDisk(t *testing.T) {
+func TestABoxShrinksOnANearlyFullDisk(t *testing.T) {
 	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		const count = 10_000
@@ -87,7 +87,7 @@ func TestACrashDuringCompactionLosesNothing(t *testing.T) {
 		boxfile.AddReadings(t, disk.boxPath(), delivered+1, count, boxfile.Waiting)
 		check.NoError(t, sqlitefile.Exec(disk.boxPath(), "PRAGMA journal_mode = "+journal))
 		disk.leave(t, 128<<10)
-		crashes := crashesOf(t, disk, func(f *boxfile.File) error { return f.Compact(t.Context()) })
+		crashes := crashesOf(t, disk, 1999, func(f *boxfile.File) error { return f.Compact(t.Context()) })
 		t.Logf("%s: %d crashes", journal, len(crashes))
 		if size := disk.boxSize(); size > 800<<10 || len(crashes) < 8 {
 			t.Errorf("%s: the box has %d bytes, after %d crashes", journal, size, len(crashes))
@@ -98,14 +98,14 @@ func TestACrashDuringCompactionLosesNothing(t *testing.T) {
 	}
 }
 
-// crashesOf returns copies of a box from various moments of an operation, and each time that it has become smaller.
-func crashesOf(t *testing.T, disk *smallDisk, do func(*boxfile.File) error) (paths []string) {
+// crashesOf returns copies of a box from before every nth write of an operation, and each time that it has become smaller.
+func crashesOf(t *testing.T, disk *smallDisk, nth int, do func(*boxfile.File) error) (paths []string) {
 	writes := 0
 	size := disk.boxSize()
 	beforeWrite.Store(new(func() {
 		hasShrunk := disk.boxSize() < size
 		size = disk.boxSize()
-		if writes++; writes%1999 != 0 && !hasShrunk {
+		if writes++; writes%nth != 0 && !hasShrunk {
 			return
 		}
 		path := filepath.Join(t.TempDir(), "box.db")

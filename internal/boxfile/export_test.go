@@ -17,5 +17,15 @@ func AddReadings(t *testing.T, path string, first, last int, state string) {
 	}))
 }
 
+// WriteSample writes the box of 0.10.0 to path, and adds the tables of a handler. It returns their content.
+func WriteSample(t *testing.T, path, journal string) (tables string) {
+	return writeSample(t, path, journal)
+}
+
+// WantSample checks that a box has the content that WriteSample gave it, and reports whether it has been converted.
+func WantSample(t *testing.T, path, tables string) (isConverted bool) {
+	return wantSample(t, path, tables)
+}
+
 // Reading returns the key of a letter from AddReadings.
 func Reading(n int) string { return reading(n) }

@@ -219,7 +219,7 @@ func TestDeliveredReadingsTakeLittleSpace(t *testing.T) {
 	b.compact()
 	d := b.measure()
 	t.Logf("%d readings took %d bytes, and take %d, with a log of %d", *readings, before, d.file, d.log)
-	if limit := int64(keptOutcomes*rowBytes + spareBytes + 6**readings); d.file > limit || d.log > maxReserve {
+	if limit := int64(keptOutcomes*rowBytes+spareBytes+6**readings) + pointerMapBytes(d.file, b.pageBytes); d.file > limit || d.log > maxReserve {
 		t.Errorf("want at most %d", limit)
 	}
 	count := 0

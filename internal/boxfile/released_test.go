@@ -14,14 +14,16 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// testdata/README.md describes the sample.
-func TestReleasedBoxWithMembers(t *testing.T) {
-	packed := check.Must(os.ReadFile("testdata/v1-members.db.gz"))
+// unpackSample copies one of the boxes that testdata/README.md describes.
+func unpackSample(t *testing.T, name, path string) {
+	packed := check.Must(os.ReadFile(filepath.Join("testdata", name)))
 	data := check.Must(io.ReadAll(check.Must(gzip.NewReader(bytes.NewReader(packed)))))
+	check.NoError(t, os.WriteFile(path, data, 0o600))
+}
+
+func TestReleasedBoxWithMembers(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
-	if err := os.WriteFile(path, data, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	unpackSample(t, "v1-members.db.gz", path)
 	f := check.Must(Open(t.Context(), path, nil))
 	defer f.Close()
 

@@ -43,6 +43,56 @@ const readAll = "SELECT (SELECT count(*) - count(size) FROM letters NOT INDEXED)
 	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
 	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks))"
 
+func (f *File) checkRows() error {
+	var zeroed int
+	err := f.read.QueryRow(readAll, f.info.Size()).Scan(&zeroed)
+	if zeroed > 0 {
+		return disk.ErrDamaged
+	}
+	return err
+}
+
+// lockByteAt is the offset of a byte whose page SQLite never uses.
+const lockByteAt = 1 << 30
+
+// selectPointerMaps returns the pointer maps of a file with auto-vacuum, and its last page. The first map is page 2,
+// and each has an entry for every page up to the next. A map that would be on the lock page, ?2, follows it.
+const selectPointerMaps = `WITH RECURSIVE maps(n, last) AS (
+	SELECT 2, page_count FROM pragma_page_count, pragma_auto_vacuum WHERE auto_vacuum
+	UNION ALL SELECT n + ?1, last FROM maps WHERE n + ?1 < last)
+SELECT n, last, (SELECT data FROM sqlite_dbpage WHERE pgno = n + (n = ?2)) FROM maps`
+
+// checkPointerMaps checks the page types in the pointer maps. No query notices an invalid one, but SQLite can then
+// no longer free the pages of a letter that has been delivered.
+func (f *File) checkPointerMaps() error {
+	const entryBytes, lastType = 5, 5
+	stride := f.pageBytes/entryBytes + 1
+	lockPage := lockByteAt/f.pageBytes + 1
+	rows, err := f.read.Query(selectPointerMaps, stride, lockPage)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = rows.Close() }() // Err reports the same.
+	for rows.Next() {
+		var at, last int64
+		var entries []byte
+		if err := rows.Scan(&at, &last, &entries); err != nil {
+			return err
+		}
+		last = min(last, at+stride-1)
+		if at == lockPage {
+			at++
+		}
+		for page := at + 1; page <= last && len(entries) > 0; page++ {
+			pageType := entries[(page-at-1)*entryBytes]
+			if page != lockPage && (pageType == 0 || pageType > lastType) {
+				return disk.ErrDamaged
+			}
+		}
+	}
+	return rows.Err()
+}
+
 // OpenWhole is like Open, for the program that holds the box's lock. It checks the file by reading its
 // tables and indexes. If the file is damaged, it copies the intact data to a new file, and sets the
 // damaged one aside.
@@ -57,11 +107,10 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	}
 	f, err := openAs(ctx, path, watch, owner)
 	if err == nil {
-		var zeroed int
-		if err = f.read.QueryRow(readAll, f.info.Size()).Scan(&zeroed); err == nil && zeroed == 0 {
+		if err = cmp.Or(f.checkRows(), f.checkPointerMaps()); err == nil {
 			return f, nil
 		}
-		err = errors.Join(sqlitefile.Explain(path, cmp.Or(err, disk.ErrDamaged)), f.Close())
+		err = errors.Join(sqlitefile.Explain(path, err), f.Close())
 	}
 	if !Damaged(err) {
 		return nil, err

@@ -3,6 +3,7 @@ package boxfile
 import (
 	"bytes"
 	"database/sql"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -164,6 +165,42 @@ func TestALostPageCostsOnlyItsOwnLetters(t *testing.T) {
 			t.Errorf("without a page with %s, %d letters are left, and %d are invented", kind, intact, invented)
 		}
 	}
+}
+
+// SQLite reads such a box without an error, but can no longer discard the body of a large letter.
+func TestABoxWithALostPointerMapIsRescued(t *testing.T) {
+	t.Parallel()
+	s := takeSnapshot(t, "", 150)
+	const stride = 512/5 + 1
+	pages := len(s.files[""]) / 512
+	lastMap := (pages-2)/stride*stride + 2
+	lastEntry := (lastMap-1)*512 + (pages-lastMap-1)*5
+	for name, damage := range map[string]func(data []byte){
+		"the first map":  func(data []byte) { clear(data[512:1024]) },
+		"the first type": func(data []byte) { data[512] = 6 },
+		"the last type":  func(data []byte) { data[lastEntry] = 0 },
+	} {
+		damaged := bytes.Clone(s.files[""])
+		damage(damaged)
+		path := s.write(t, damaged)
+		intact, invented, id := s.recovered(t, path)
+		check.Equal(t, "the letters and the ID without "+name, []any{intact, invented, id}, []any{len(s.pending), 0, ann})
+		b := openBox(t, path)
+		check.Must(b.write.Exec("UPDATE letters SET body = NULL"))
+		b.checkIntegrity()
+		expect(t, b.text("PRAGMA auto_vacuum"), "2")
+	}
+}
+
+func TestARescueRevivesNoLetterIfTheFreeListIsLost(t *testing.T) {
+	s := takeSnapshot(t, "", 150)
+	s.edit(t, `DELETE FROM letters WHERE seq < 100;
+		UPDATE sqlite_dbpage SET data = zeroblob(512) WHERE pgno = (SELECT rootpage FROM sqlite_schema WHERE name = 'letters')`)
+	damaged := s.files[""]
+	trunk := binary.BigEndian.Uint32(damaged[32:])
+	clear(damaged[(trunk-1)*512 : trunk*512])
+	intact, invented, _ := s.recovered(t, s.write(t, damaged))
+	check.Equal(t, "the letters that are left", intact+invented, 0)
 }
 
 // edit changes the snapshot with SQL.

@@ -3,9 +3,9 @@ package boxfile
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"database/sql"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -59,7 +59,7 @@ func salvage(path string) error {
 		return err
 	}
 	s := &salvager{fresh: db, seen: map[[sha256.Size]byte]bool{}}
-	_, err = db.Exec(smallPages + "; BEGIN; " + create)
+	_, err = db.Exec(newLayout + "; BEGIN; " + create)
 	s.err = cmp.Or(err, sqlitefile.Confine(db)) // It runs statements from the damaged file.
 	s.readCopy(path, filepath.Join(dir, "old"), 1)
 	s.isSecond = true
@@ -219,19 +219,41 @@ func (s *salvager) readLeaves(t table) {
 // usedLeaves returns the leaf pages of all tables. Free pages still contain letters that have been delivered, so it
 // returns nothing if their list is damaged.
 func (s *salvager) usedLeaves() []uint32 {
-	tx, err := s.old.Begin()
-	if !s.ok(err) {
+	isFree := s.freePages()
+	if isFree == nil {
 		return nil
 	}
-	defer func() { _ = tx.Rollback() }() // Nothing was written.
-	m := mapFreePages(context.Background(), tx)
-	if errors.Is(m.err, errLayout) || !s.ok(m.err) {
-		return nil
-	}
-	rows, err := tx.Query("SELECT pgno FROM sqlite_dbpage WHERE substr(data, 1, 1) = x'0d'")
+	rows, err := s.old.Query("SELECT pgno FROM sqlite_dbpage WHERE substr(data, 1, 1) = x'0d'")
 	leaves, err := collect(rows, err, func(page *uint32) []any { return []any{page} })
 	s.ok(err)
-	return slices.DeleteFunc(leaves, func(page uint32) bool { return !m.has(page) || m.uses[page].kind == freePage })
+	return slices.DeleteFunc(leaves, func(page uint32) bool { return isFree[page] })
+}
+
+// freePages returns the set of free pages, or nil if their list is damaged. The list is a chain of trunk pages, each
+// with the number of the next trunk, a count, and that many page numbers: see https://sqlite.org/fileformat2.html.
+func (s *salvager) freePages() map[uint32]bool {
+	const firstTrunkAt, freeCountAt = 32, 36
+	number := binary.BigEndian.Uint32
+	var data []byte
+	read := func(page uint32) bool {
+		err := s.old.QueryRow("SELECT data FROM sqlite_dbpage WHERE pgno = ?", page).Scan(&data)
+		return !errors.Is(err, sql.ErrNoRows) && s.ok(err)
+	}
+	if !read(1) {
+		return nil
+	}
+	count := number(data[freeCountAt:])
+	isFree := map[uint32]bool{}
+	for trunk := number(data[firstTrunkAt:]); trunk != 0 && !isFree[trunk] && read(trunk); trunk = number(data) {
+		isFree[trunk] = true
+		for i := range min(number(data[4:]), uint32(len(data)/4-2)) {
+			isFree[number(data[8+4*i:])] = true
+		}
+	}
+	if uint32(len(isFree)) != count || isFree[0] {
+		return nil
+	}
+	return isFree
 }
 
 // readRows reads the rows that a clause selects, and reports whether it has reached their end.

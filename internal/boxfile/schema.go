@@ -115,7 +115,7 @@ func (f *File) prepare(ctx context.Context) error {
 	if err != nil || script == "" {
 		return err
 	}
-	if _, err := f.write.Exec(smallPages + "; PRAGMA journal_mode = " + sqlitefile.JournalMode(f.path)); err != nil {
+	if _, err := f.write.Exec(newLayout + "; PRAGMA journal_mode = " + sqlitefile.JournalMode(f.path)); err != nil {
 		return err
 	}
 	tx, err := f.write.BeginTx(ctx, nil)

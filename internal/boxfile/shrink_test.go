@@ -14,15 +14,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// handlerTables have every kind of page, and rowids that VACUUM would change. Their roots come last in the file.
+// handlerTables have every kind of page and of key, and rowids with gaps.
 const handlerTables = `
 CREATE TABLE orders(note TEXT); CREATE INDEX by_note ON orders(note);
 CREATE TABLE stock(name TEXT PRIMARY KEY, count) WITHOUT ROWID;
 WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 150)
 INSERT INTO orders(rowid, note) SELECT i * i * i * i * i * i * i * i * iif(i % 2, 1, -1), format('%.*c%d', i * i * 7 % 1300 + (i % 50 = 0) * 9000, 'x', i) FROM n;
-INSERT INTO stock SELECT note, rowid FROM orders;`
+INSERT INTO stock SELECT note, rowid FROM orders;
+CREATE TABLE "no ""key"""(n); INSERT INTO "no ""key"""(rowid, n) SELECT rowid, length(note) FROM orders;
+CREATE TABLE text_key(n TEXT PRIMARY KEY); INSERT INTO text_key(rowid, n) SELECT rowid, rowid FROM orders;
+CREATE TABLE computed(n CHECK (n > 0), twice AS (2 * n) STORED); INSERT INTO computed(rowid, n) SELECT rowid, 1 FROM orders;
+CREATE TRIGGER counts AFTER INSERT ON computed BEGIN INSERT INTO "no ""key""" VALUES (0); END;`
 
-const handlerData = "SELECT (SELECT group_concat(rowid || note) FROM orders INDEXED BY by_note) || (SELECT group_concat(name || count) FROM stock)"
+const handlerData = `SELECT (SELECT group_concat(rowid || note) FROM orders INDEXED BY by_note) || (SELECT group_concat(name || count) FROM stock)
+	|| (SELECT group_concat(rowid || n) FROM "no ""key""") || (SELECT group_concat(rowid || n) FROM text_key)
+	|| (SELECT group_concat(rowid || twice) FROM computed) || (SELECT group_concat(sql ORDER BY name) FROM sqlite_schema)`
 
 // sparseBox returns a box whose free pages are listed in a random order, between used ones.
 func sparseBox(t *testing.T, layout string) box {
@@ -41,7 +47,15 @@ func sparseBox(t *testing.T, layout string) box {
 	return openBox(t, path)
 }
 
-const withLog = "PRAGMA journal_mode = WAL"
+const (
+	withLog           = "PRAGMA journal_mode = WAL"
+	withoutAutoVacuum = "PRAGMA auto_vacuum = NONE; VACUUM; "
+)
+
+// pointerMapBytes returns the size of the pointer maps in a file with auto-vacuum.
+func pointerMapBytes(size, pageBytes int64) int64 {
+	return (size/pageBytes/(pageBytes/5+1) + 1) * pageBytes
+}
 
 func TestShrinkingKeepsEveryTable(t *testing.T) {
 	layouts := []string{withLog, "PRAGMA page_size = 4096; VACUUM; " + withLog, "PRAGMA journal_mode = DELETE"}
@@ -53,7 +67,7 @@ func TestShrinkingKeepsEveryTable(t *testing.T) {
 		var used int64
 		check.NoError(t, b.read.QueryRow("SELECT sum(pgsize) FROM dbstat").Scan(&used))
 		b.compact()
-		if size := b.measure().file; size < used+spareBytes/2 || size > used+spareBytes+b.pageBytes {
+		if size := b.measure().file; size < used+spareBytes/2 || size > used+spareBytes+pointerMapBytes(size, b.pageBytes) {
 			t.Errorf("%s: the file has %d bytes, of which %d are used", layout, size, used)
 		}
 		for i, each := range []box{b, other} {
@@ -85,31 +99,20 @@ func TestOnlyMuchUnusedSpaceIsReleased(t *testing.T) {
 	}
 }
 
-func TestShrinkingLeavesADamagedBoxAlone(t *testing.T) {
+// A wrong pointer map must not make SQLite overwrite a page, or remove one that is in use.
+func TestShrinkingADamagedBoxLosesNothing(t *testing.T) {
 	t.Parallel()
-	for name, damage := range map[string]string{
-		"a lost table": "PRAGMA writable_schema = ON; DELETE FROM sqlite_schema WHERE name = 'stock'",
-		"a shared page": "PRAGMA writable_schema = ON;" +
-			" INSERT INTO sqlite_schema SELECT type, 'twin', 'twin', rootpage, 'CREATE TABLE twin(data)' FROM sqlite_schema WHERE name = 'junk'",
-		"a bad cell": "UPDATE sqlite_dbpage SET data = CAST(substr(data, 1, 8) || x'ffff' || substr(data, 11) AS BLOB)" +
-			" WHERE pgno = (SELECT pageno FROM dbstat WHERE name = 'orders' AND pagetype = 'leaf')",
-	} {
+	for name, entry := range map[string]string{"zeros": "0000000000", "free": "0200000000", "a root": "0100000000", "a wrong parent": "0500000003"} {
 		b := sparseBox(t, withLog)
-		check.Must(b.write.Exec(damage))
-		b.emptyLog()
-		before := b.measure().file
-		if err := b.Compact(t.Context()); !errors.Is(err, errLayout) || b.measure().file != before {
+		want := b.text(handlerData)
+		check.Must(b.write.Exec("UPDATE sqlite_dbpage SET data = unhex(?) WHERE pgno = (SELECT (page_count - 2) / 103 * 103 + 2 FROM pragma_page_count)",
+			strings.Repeat(entry, 102)+"0000"))
+		expect(t, b.text("SELECT count(*) > 0 FROM dbstat WHERE pageno = (SELECT * FROM pragma_page_count)"), "1")
+		if err := b.Compact(t.Context()); !Damaged(err) || b.text(handlerData) != want {
 			t.Errorf("%s: %v", name, err)
 		}
 		b.compact() // It pauses instead of failing again.
 	}
-}
-
-func TestABoxWithAutoVacuumIsNotTakenForDamaged(t *testing.T) {
-	t.Parallel()
-	b := sparseBox(t, "PRAGMA auto_vacuum = INCREMENTAL; VACUUM; "+withLog)
-	b.compact()
-	b.checkIntegrity()
 }
 
 func TestShrinkingDoesNotDisturbAReader(t *testing.T) {
@@ -145,37 +148,4 @@ func TestShrinkingWaitsForABackupWithARollbackJournal(t *testing.T) {
 	b.compact()
 	expect(t, []bool{b.measure().file < minUnused, b.shrinkFailed.IsZero()}, []bool{true, true})
 	b.checkIntegrity()
-}
-
-// A test with a file of 1 GiB would take too long.
-func TestACutNeverEndsAtTheLockPage(t *testing.T) {
-	const spare = spareBytes / largestPage
-	m := &pageMap{pageBytes: largestPage, uses: []pageUse{{}, {kind: rootPage}}}
-	for page := range uint32(20) {
-		m.trunks = append(m.trunks, []uint32{page + 2})
-		m.uses = append(m.uses, pageUse{kind: freePage, parent: page})
-	}
-	m.uses = append(m.uses, pageUse{kind: lockPage}, pageUse{kind: linkedPage, parent: 1})
-	short := m.planCut(0)
-	expect(t, []any{short.last, short.more, short.placeOf(23)}, []any{uint32(21), true, uint32(2)})
-	whole := m.planCut(1000)
-	expect(t, []any{whole.last, whole.more, len(whole.swaps)}, []any{uint32(3 + spare), false, 2})
-}
-
-// SQLite does not journal a free page that it reuses, and it reuses some to update a long entry of the schema.
-func TestTheMoveOfARootCanBeRolledBack(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "box.db")
-	db := check.Must(sql.Open("sqlite", path+"?_pragma=synchronous(OFF)"))
-	defer db.Close()
-	db.SetMaxOpenConns(1)
-	check.Must(db.Exec(smallPages + "; CREATE TABLE early(data); CREATE TABLE junk AS SELECT zeroblob(500000); CREATE TABLE late AS SELECT 'kept' AS a;" +
-		" DELETE FROM junk; ALTER TABLE late ADD COLUMN b DEFAULT '" + strings.Repeat("x", 70_000) + "'; DROP TABLE early"))
-	tx := check.Must(db.Begin())
-	c := check.Must(mapPages(t.Context(), tx)).planCut(0)
-	expect(t, c.root != 0, true)
-	check.NoError(t, errors.Join(c.apply(tx), tx.Rollback()))
-	var a string
-	check.NoError(t, db.QueryRow("SELECT a FROM late").Scan(&a))
-	expect(t, a, "kept")
 }

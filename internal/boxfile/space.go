@@ -15,8 +15,9 @@ import (
 // only once the database has room for its pages. So the database never grows into a reserve for the log.
 // Below that limit, new letters leave a margin for the rows that grow when letters are sent.
 const (
-	// smallPages applies to new files. A commit rewrites one page of each table and index that it changes.
-	smallPages = "PRAGMA page_size = 512"
+	// newLayout applies to new files. Pages are small, because a commit rewrites one of each table and index that it changes.
+	newLayout  = "PRAGMA page_size = 512; " + autoVacuum
+	autoVacuum = "PRAGMA auto_vacuum = INCREMENTAL"
 	// checkpointPages and logLimit apply to a connection that limitLog has not set up.
 	checkpointPages = "wal_autocheckpoint(120)"
 	logLimit        = "journal_size_limit(524288)"

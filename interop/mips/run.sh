@@ -94,7 +94,6 @@ check_mesh() (
 	check_rollouts
 	refuses post office hello
 	refuses pipe --box box.db
-	refuses publish note --to office
 	echo "$arch: ok"
 )
 

@@ -17,7 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -166,9 +165,6 @@ var failureKinds = []struct {
 func TestEveryFailureOfPublishIsRecorded(t *testing.T) {
 	for _, kind := range failureKinds {
 		t.Run(kind.name, func(t *testing.T) {
-			if kind.to && !sqlitefile.Available {
-				t.Skip("--to needs SQLite")
-			}
 			simulateFleet(t, "gateway serve zyre-inventory\nowner * *\nann publish *\n", func(t *testing.T, f *fleet) {
 				r := &trial{fleet: f, gw: f.riggedRecorder("gw1"), lamp: f.riggedDevice("lamp", kind.device)}
 				check.Equal(t, "failures at the start", r.gw.metric("device_failed_installs", "lamp"), "0")

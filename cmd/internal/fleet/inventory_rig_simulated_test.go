@@ -252,7 +252,7 @@ func (f *fleet) publisher(opt publish.Options, out io.Writer, prepare func(dir s
 		defer mtu.Stop()
 		printer := transfer.NewPrinter(console.NewPrinter(out, true), io.Discard)
 		if opt.To != "" {
-			return job.RunTo(ctx, m, publish.Outbox{Path: filepath.Join(dir, "box")}, mtu, printer)
+			return job.RunTo(ctx, m, mtu, printer)
 		}
 		return job.Run(ctx, m, mtu, printer)
 	}

@@ -15,10 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -171,13 +169,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 		})
 	default:
-		if !sqlitefile.Available {
-			return console.Usagef("--to needs SQLite, which this build does not have: use --expect or --group")
-		}
 		err = publishTo(cmd, flags, job)
-		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
-			err = publishTo(cmd, flags, job)
-		}
 	}
 	if err == nil && !opt.Stay {
 		job.warnOfGrowth()
@@ -244,14 +236,17 @@ func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
 	return rollout.AsksAll, nil
 }
 
-// publishTo starts a node with the ID of a free outbox, and sends the files to the peer of --to.
+// publishTo starts a node with a stored ID, and sends the files to the peer of --to.
 func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *Job) error {
-	box, err := findOutbox()
-	if err != nil {
-		return err
+	if !cmd.Flags().Changed("id-file") {
+		id, lock, err := claimID()
+		if err != nil {
+			job.Logger.Warn("using a temporary node ID, so a transfer may resume late after a power cut", "error", err)
+		}
+		defer lock.Close() // It was not written.
+		flags.ID = id
 	}
-	flags.ID = box.NodeID
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		return job.RunTo(ctx, m, box, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
+		return job.RunTo(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 	})
 }

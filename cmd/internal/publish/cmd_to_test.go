@@ -10,7 +10,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A file waits for its receiver, even if the sender is stopped and started again. No other peer
@@ -73,16 +75,17 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 	}
 }
 
-func TestPublishToWithAnIDFileLogsNoWarning(t *testing.T) {
+func TestPublishToUsesTheIDFile(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return
 	}
 	port, dir := clitest.Port(t), t.TempDir()
-	clitest.StartReceiver(t, port, dir, "ann")
+	ann := clitest.StartReceiver(t, port, dir, "ann")
 	file, id := clitest.WriteFile(t, "plan", "north"), filepath.Join(t.TempDir(), "id")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", file, "--to", "ann", "--id-file", id)...)
-	if code != cli.ExitOK || strings.Contains(stderr, "letters.NodeID") {
+	if code != cli.ExitOK || strings.Contains(stderr, "WARN") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
+	ann.Want(check.Must(zyre.LoadID(id)).String()[:6])
 	clitest.WantFile(t, filepath.Join(dir, "plan"), "north")
 }

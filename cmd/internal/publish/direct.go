@@ -3,26 +3,21 @@ package publish
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math"
-	"os"
-	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/boxfile"
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -31,11 +26,11 @@ import (
 const forever = math.MaxInt64 / 4
 
 // direct sends the files of a Job to one peer. A peer that can fetches many files on one connection.
-// Every other file is offered in a letter, which is acknowledged when the peer has it.
+// Every other file is offered in a service call, which returns when the peer has it.
 type direct struct {
 	*Job
 	node          *zyre.Node
-	box           *letters.Box
+	mesh          *service.Mesh
 	out           *transfer.Printer  // used only by run
 	lines         chan func()        // print to out, or use the list of files
 	restart       context.CancelFunc // ends the current attempt; used only by run
@@ -45,39 +40,18 @@ type direct struct {
 	last          zyre.ID                   // the peer that got the last offers
 	key           atomic.Pointer[curve.Key] // key of the only peer that may fetch the files
 	authenticated atomic.Bool               // the roster or the keyring has listed the name in --to
+
+	mu       sync.Mutex
+	failures loglimit.Limiter[slog.Level] // limits the log lines about failed offers; guarded by mu
 }
 
-// Outbox is the database in which RunTo queues its offers.
-type Outbox struct {
-	Path string
-	// NodeID is the ID that the node should have, so that receivers recognize a restarted command.
-	NodeID zyre.ID
-}
-
-// findOutbox returns an outbox in the user's configuration directory that no other process uses.
-func findOutbox() (Outbox, error) {
-	path, err := freeBox()
-	if err != nil {
-		return Outbox{}, fmt.Errorf("--to: cannot create the outbox database: %w; set XDG_CONFIG_HOME or HOME to a writable directory", err)
-	}
-	boxfile.Reclaim(path) // Opening the box logs the result.
-	id, err := letters.NodeID(path)
-	return Outbox{Path: path, NodeID: id}, err
-}
-
-// RunTo sends the files only to the peer Options.To, and returns when that peer has them. The error
-// matches letters.ErrInUse if another process has opened the outbox first.
-func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pathmtu.Watch, out *transfer.Printer) error {
+// RunTo sends the files only to the peer Options.To, and returns when that peer has them.
+func (p *Job) RunTo(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) error {
 	log := cmp.Or(p.Logger, slog.New(slog.DiscardHandler))
-	boxLog := slog.New(outboxLog{log.Handler()})
-	box, err := letters.Open(m, outbox.Path, letters.Options{Logger: boxLog})
-	if err != nil {
-		return err
-	}
 	opt := p.contentOptions(m.Node())
 	opt.Unlisted = true
 	opt.Logger = log
-	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
+	d := &direct{Job: p, node: m.Node(), mesh: m, out: out, log: log}
 	if p.Mirror {
 		p.prepareMirror(ctx, m)
 		defer p.mirror.close()
@@ -85,7 +59,7 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	d.lines = make(chan func())
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
-	err = transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+	return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)
 		if err != nil {
 			return err
@@ -99,26 +73,6 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 		defer p.startMirror(m, publisher)()
 		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 	})
-	return errors.Join(err, lifecycle.CloseInTime(box))
-}
-
-// freeBox returns the path of a letter box that no other process is using. A restarted command
-// finds the same box again, and so keeps its node ID.
-func freeBox() (string, error) {
-	dir, err := os.UserConfigDir()
-	if err != nil {
-		return "", err
-	}
-	dir = filepath.Join(dir, "zyre")
-	if err := disk.MkdirAll(dir, 0o700); err != nil {
-		return "", err
-	}
-	for i := 1; ; i++ {
-		path := filepath.Join(dir, fmt.Sprintf("publish-%d.db", i))
-		if busy, err := letters.InUse(path); err != nil || !busy {
-			return path, err
-		}
-	}
 }
 
 // run returns when the peer has received all files, or has rejected one.
@@ -212,9 +166,6 @@ type jsonArrival struct {
 // send waits for the peer and offers it the files. again is true if the peer left before receiving
 // them, because it may reconnect with a different ID.
 func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err error) {
-	if err := d.cancelLetters(ctx); err != nil {
-		return peer, false, err
-	}
 	peer, err = d.awaitReceiver(ctx)
 	if err != nil {
 		return peer, false, err
@@ -228,7 +179,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	defer cancel()
 	go func() {
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
-		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last response may not have been stored yet
+		time.AfterFunc(transfer.AnswerTimeout, cancel) // A call may not have returned its last response yet.
 	}()
 	if d.Mirror {
 		if d.mirror.Await(here, rollout.Identify(d.node, &peer)); here.Err() != nil {

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
@@ -13,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,6 +26,8 @@ const (
 	// maxStaleOffers is how often the offers are repeated because a file is missing. It is normally skipped
 	// after the first time.
 	maxStaleOffers = 10
+	// maxOpenOffers limits the offers that await their response.
+	maxOpenOffers = 64
 )
 
 // checkFiles is like checkSources, but also ends an attempt that may be waiting for a file that will not come.
@@ -93,9 +97,9 @@ func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs 
 	return err == nil, err
 }
 
-// offer is the part of sendFiles that uses letters.
+// offer is the part of sendFiles that offers each file separately.
 func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (again bool, err error) {
-	keys, err := d.postOffers(ctx, peer, files, withDirs)
+	offers, err := d.describe(ctx, files, withDirs)
 	hasVanished := errors.Is(err, fs.ErrNotExist) && d.staleOffers < maxStaleOffers
 	if hasVanished {
 		d.staleOffers++
@@ -108,8 +112,7 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 	if err != nil {
 		return false, err
 	}
-	for i, key := range keys {
-		_, refused := d.box.Answer(here, key)
+	for i, refused := range d.callAll(here, peer, offers) {
 		isOfAnother := !d.hasItsID(peer) // the response may come from another key that took over the ID
 		wasInterrupted := refused != nil && here.Err() != nil
 		if isOfAnother || wasInterrupted {
@@ -125,9 +128,8 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 	return false, err
 }
 
-// postOffers posts a letter for each file, and returns their keys. withDirs adds the empty directories to
-// the first one.
-func (d *direct) postOffers(ctx context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (keys []string, err error) {
+// describe returns an offer for each file. withDirs adds the empty directories to the first one.
+func (d *direct) describe(ctx context.Context, files []publishedFile, withDirs bool) (all [][]byte, err error) {
 	for i, f := range files {
 		offers := make([][]byte, 1)
 		if i == 0 && withDirs {
@@ -138,28 +140,61 @@ func (d *direct) postOffers(ctx context.Context, peer *zyre.Peer, files []publis
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.path, err)
 		}
-		key, err := d.box.Post(ctx, letters.Letter{To: peer.ID, Service: content.OfferService, Lane: letters.Unordered, Body: offers[0]})
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, key)
+		all = append(all, offers[0])
 	}
-	return keys, nil
+	return all, nil
 }
 
-// cancelLetters cancels offers that are out of date: those made to a peer that has left, or
-// by a command that was killed.
-func (d *direct) cancelLetters(ctx context.Context) error {
-	for l, err := range d.box.Letters(ctx) {
-		if err != nil {
-			return err
-		}
-		if l.State != letters.Waiting && l.State != letters.Sent {
-			continue
-		}
-		if err := d.box.Cancel(ctx, l.Key); err != nil && !errors.Is(err, letters.ErrSettled) {
-			return err
-		}
+// callAll sends offers concurrently, and returns the result of each.
+func (d *direct) callAll(ctx context.Context, peer *zyre.Peer, offers [][]byte) []error {
+	results := make([]error, len(offers))
+	slots := make(chan struct{}, maxOpenOffers)
+	var calls sync.WaitGroup
+	for i, offer := range offers {
+		slots <- struct{}{}
+		calls.Go(func() {
+			results[i] = d.call(ctx, peer, offer)
+			<-slots
+		})
 	}
-	return nil
+	calls.Wait()
+	return results
+}
+
+// call repeats an offer until the peer has stored the file, the peer has rejected it, or ctx ends.
+func (d *direct) call(ctx context.Context, peer *zyre.Peer, offer []byte) error {
+	// The first attempt does not wait for the service, so that the reason for a delay is logged.
+	opts := rollout.OnlyTo(rollout.Identify(d.node, peer))
+	for pause := retryBackoff.First; ; pause = retryBackoff.Next(pause) {
+		_, err := d.mesh.Call(ctx, content.OfferService, offer, opts...)
+		if err == nil || isRejection(err) || ctx.Err() != nil {
+			return err
+		}
+		d.logFailure(ctx, peer, err)
+		if err := clock.Sleep(ctx, pause); err != nil {
+			return err
+		}
+		opts = []service.CallOption{service.To(peer.ID), service.ToKey(d.keyOf(peer))}
+	}
+}
+
+// isRejection reports whether the error of an offer is final. A receiver that the roster does not allow to accept
+// offers counts as absent, because the rules may change.
+func isRejection(err error) bool {
+	failure, ok := errors.AsType[*service.Failure](err)
+	return ok && failure.Code < 500 && !errors.Is(err, service.ErrInDoubt) && !errors.Is(err, service.ErrNoInstance)
+}
+
+// logFailure logs why an offer is repeated. Many offers often fail for the same reason.
+func (d *direct) logFailure(ctx context.Context, peer *zyre.Peer, err error) {
+	level := slog.LevelWarn
+	if errors.Is(err, service.ErrBusy) {
+		level = slog.LevelInfo
+	}
+	d.mu.Lock()
+	_, isAllowed := d.failures.Allow(level, time.Now())
+	d.mu.Unlock()
+	if isAllowed {
+		d.log.Log(ctx, level, "a file was not acknowledged, and will be offered again", "peer", d.label(peer), "error", err)
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -18,9 +17,6 @@ import (
 func inEachMode(t *testing.T, play func(t *testing.T, s *publishScene, publish string)) {
 	for name, flags := range map[string]string{"plain": "", "expect": "--expect nas", "to": "--to nas"} {
 		t.Run(name, func(t *testing.T) {
-			if name == "to" && !sqlitefile.Available {
-				t.Skip("--to needs SQLite")
-			}
 			playPublish(t, 1, func(t *testing.T, s *publishScene) { play(t, s, "publish SRC --wait 20s "+flags) })
 		})
 	}

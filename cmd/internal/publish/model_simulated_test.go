@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -46,9 +45,6 @@ func TestReportedResultsMatchTheInboxes(t *testing.T) {
 	for seed := range uint64(cmp.Or(*resultSeeds, long.Pick(3, 9))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := []string{"", "--expect r0,r1,r2", "--to r0"}[seed%3]
-			if flags == "--to r0" && !sqlitefile.Available {
-				t.Skip("--to needs SQLite")
-			}
 			playPublish(t, seed, func(t *testing.T, s *publishScene) {
 				m := &resultsModel{publishScene: s, rng: rand.New(rand.NewPCG(seed, 1)), files: map[string]string{}}
 				m.populate()

@@ -23,11 +23,11 @@ var pageRows = map[string]string{
 	"spool":                          "spool",
 	"token of the log's page":        "page token",
 	"log in PostgreSQL":              "PostgreSQL log",
-	"letter box":                     "box, default box, publisher box, chat box",
+	"letter box":                     "box, default box, chat box",
 	"shared map":                     "map",
 	"voter state":                    "voter, voter ID",
 	"roster directory":               "roster, roster owner, roster signing key, roster secret key, roster public key, unconfirmed members, invitations, member addresses",
-	"node ID, keys":                  "node ID, secret key, public key, publisher key, passphrase, keyring, known peers",
+	"node ID, keys":                  "node ID, secret key, public key, publisher key, publisher ID, passphrase, keyring, known peers",
 	"file journal and partial files": "file journal, source journal, source journal in a mirror, partial file, ranges of a partial file",
 	"receipts":                       "senders, mirror receipts, mirror directories, chat receipts",
 	"adoptions":                      "adoptions",
@@ -45,6 +45,7 @@ var pageRows = map[string]string{
 
 	"roster, keys":                "roster, secret key, keyring, passphrase, voter, node ID, invitations, unconfirmed members, last chat, chat passphrase",
 	"known peers":                 "known peers",
+	"`publish-N.id`":              "publisher ID",
 	"`publish.key`":               "publisher key",
 	"received files and their":    "senders, mirror receipts, chat receipts",
 	"chat history":                "chat history, chat archive, chat profile, chat identity",
@@ -53,7 +54,7 @@ var pageRows = map[string]string{
 
 // otherNames maps the names on the page that are not part of a row's path to that row.
 var otherNames = map[string]string{
-	"publish-N.db": "publisher box", "NAME.lease": "voter", "NAME.lease.id": "voter ID", "FILE.lock": "lock", "plans": "fault plan",
+	"publish-N.id": "publisher ID", "NAME.lease": "voter", "NAME.lease.id": "voter ID", "FILE.lock": "lock", "plans": "fault plan",
 	"NAME-page.token": "page token", "log-page.token": "page token",
 }
 

@@ -153,7 +153,10 @@ var fileRows = []*row{
 		name: "publisher key", scene: publisherScene("--expect lamp"), file: ".config/zyre/publish.key", all: "$KEY",
 		policy: optional, except: results{truncated: warns, zeroTailed: warns},
 	},
-	{name: "publisher box", scene: publisherScene("--to lamp"), file: ".config/zyre/publish-1.db", all: "$ID", upgrade: newerDatabase, policy: recovered},
+	{
+		name: "publisher ID", scene: publisherScene("--to lamp"), file: ".config/zyre/publish-1.id", all: "$ID",
+		policy: optional, except: results{truncated: warns, zeroTailed: warns},
+	},
 	{name: "ledger", scene: ledgerScene, file: ".config/zyre/publications-1.json", all: `"origin":"$ORIGIN"`, policy: optional},
 	{
 		name: "roll-out progress", scene: rolloutScene, file: ".config/zyre/rollouts-1/????????????.json", all: `"FAILED"`, part: `"stopped":true`,

@@ -265,7 +265,7 @@ var mirrorScene = &scene{
 }
 
 // publisherScene returns a scene on a secure mesh. Without --cert, the publisher has a stored key. With --to, it
-// has the ID of its outbox.
+// has a stored ID.
 func publisherScene(flag string) *scene {
 	publish := func(s *session) {
 		s.start("receive inbox --name lamp --allow any --json")

@@ -106,7 +106,8 @@ func (w *writer) updateLayout(ctx context.Context) (err error) {
 	if w.layout.isUpgraded() {
 		return nil
 	}
-	if w.layout, err = readLayout(ctx, w.conn); err != nil || w.layout.hasBlocks {
+	w.layout, err = readLayout(ctx, w.conn)
+	if err != nil || w.layout.hasBlocks {
 		return err
 	}
 	// From now on, they cannot be rebuilt.

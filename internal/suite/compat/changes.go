@@ -18,4 +18,7 @@ type change struct {
 }
 
 // changes lists the promised names that were removed or changed since the last release. A release empties it.
-var changes = []change{}
+var changes = []change{
+	// Only 0.9.0 read the flags of a chat's stored contacts.
+	{EnvAndFields, []string{"json cmd: flags guest guests host key member name node seen"}, "Bring every node to 0.10.0 first"},
+}

@@ -213,6 +213,7 @@ func (a *incomingFile) notifyEnd() {
 		ev.Kind = filemq.Failed
 		ev.Entry = a.wanted()
 		ev.Reason = a.err.Error()
+		ev.Err = a.err
 	}
 	a.in.notify(ev)
 }

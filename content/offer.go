@@ -207,7 +207,7 @@ func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
 	for i := 0; i < len(dirs) && b.PreservesModes() && ctx.Err() == nil; i++ {
 		e := filemq.Entry{Path: dirs[i].Name, Modes: dirs[i].modes()}
 		if err := b.SetModes(ctx, e); err != nil {
-			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error()})
+			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error(), Err: err})
 		} else {
 			created = append(created, b.groupDir+e.Path+"/")
 		}
@@ -258,7 +258,7 @@ func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, w
 	if err := in.admit(ctx, o.File, want.SHA256, in.senders.Missing(o.File)); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
 	} else if errors.Is(err, fileguard.ErrForeign) {
-		in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error()})
+		in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error(), Err: err})
 		return fmt.Errorf("%w: %w", ErrNotTaken, err)
 	} else if err != nil {
 		return err
@@ -281,7 +281,7 @@ func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, w
 		err = ctx.Err()
 	default:
 		if !errors.Is(err, filemq.ErrDeclined) || errors.Is(err, access.ErrDenied) {
-			in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error()})
+			in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error(), Err: err})
 		}
 		err = fmt.Errorf("%w: %w", ErrNotTaken, err)
 	}
@@ -311,8 +311,12 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		switch {
 		case ev.Kind == filemq.Delivered, mayHaveRival && in.isDelivered(ctx, want): // another transfer delivered it
 			cancel(errArrived)
-		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
+		case errors.Is(ev.Err, filemq.ErrDeclined): // not wrapped, so that the sender learns the reason
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
+		// Other files can use up the space that Take found. On Windows, only the commit detects an edit that
+		// preserves the file's size and modification time.
+		case ev.Kind == filemq.Refused, errors.Is(ev.Err, filemq.ErrFull), errors.Is(ev.Err, fileguard.ErrChanged):
+			cancel(fmt.Errorf("%w: %w", ErrNotTaken, ev.Err))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
 			if err := errors.Join(in.Moved(), in.rights.check(name), in.precheck(ctx, name, want.SHA256)); err != nil {
 				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
@@ -335,17 +339,6 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		err = nil
 	}
 	return errors.Join(err, client.Close(context.Background()))
-}
-
-// isChangedFailure reports whether the commit detected a local modification that precheck missed.
-// That happens on Windows if an edit preserves the file's size and modification time.
-func isChangedFailure(ev filemq.Event) bool {
-	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, fileguard.ErrChanged.Error())
-}
-
-// isFullFailure reports whether other files used up the space that was free when Take checked.
-func isFullFailure(ev filemq.Event) bool {
-	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, filemq.ErrFull.Error())
 }
 
 var errArrived = errors.New("content: the file has already been received")

@@ -129,4 +129,5 @@ type Event struct {
 	// bytes that were already present before this transfer, including those reused from an old version.
 	Offset int64
 	Reason string // the reason for a Failed event
+	Err    error  // the error behind Reason: see [filemq.Event]
 }

@@ -210,7 +210,7 @@ func (c *Content) notifier(p *zyre.Peer) func(filemq.Event) {
 		if !ok {
 			return
 		}
-		out := Event{Kind: kind, Peer: id, Name: name, Member: c.memberName(key), File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason}
+		out := Event{Kind: kind, Peer: id, Name: name, Member: c.memberName(key), File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason, Err: ev.Err}
 		out.Group, out.File.Path = splitPath(ev.Path)
 		if kind == Delivered {
 			out.Path = filepath.Join(c.opt.Inbox, filepath.FromSlash(strings.TrimPrefix(ev.Path, "/")))

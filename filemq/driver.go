@@ -104,7 +104,10 @@ func (c *driver) event(ev *engine.Event) {
 	}
 	out := Event{
 		Kind: ev.Kind, Client: ev.Client, Path: ev.Path, Entry: ev.Entry, Offset: ev.Offset, Files: ev.Files,
-		Reason: ev.Reason, Behind: ev.Behind,
+		Err: ev.Err, Behind: ev.Behind,
+	}
+	if ev.Err != nil {
+		out.Reason = ev.Err.Error()
 	}
 	c.describeEvent(&out, ev.Link)
 	if n := len(c.events); n > 0 && ev.Kind == Progress {

@@ -56,6 +56,9 @@ type Event struct {
 	Files int
 	// Reason explains a Failed, Refused or Disconnected event.
 	Reason string
+	// Err is the error whose text is Reason. It matches the error of the local store, if that is the cause. Of a
+	// client's errors, a server recognizes only [ErrContent].
+	Err error
 	// Behind is true, in a server's Disconnected event, if the client had not received everything.
 	Behind bool
 }

@@ -114,12 +114,9 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 			break
 		}
 	}
-	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Ended: f.ended && err != nil}
-	if err != nil {
-		in.Err = err.Error()
-		in.Never = isFinal(err)
-		in.Plain = errors.Is(err, ErrPieces)
-	}
+	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Err: err, Never: isFinal(err)}
+	in.Ended = f.ended && err != nil
+	in.Plain = errors.Is(err, ErrPieces)
 	k.c.step(in)
 	k.cond.Broadcast()
 	k.c.unlockAndWait()

@@ -247,13 +247,7 @@ func isFinal(err error) bool {
 
 // report passes the result of a Keep to the engine. The caller must hold mu.
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
-	in := &engine.Kept{Serial: serial, Entry: e}
-	if err != nil {
-		in.Err = err.Error()
-		in.Never = isFinal(err)
-		in.IsFailure = errors.Is(err, verdict.ErrFinal)
-	}
-	k.c.step(in)
+	k.c.step(&engine.Kept{Serial: serial, Entry: e, Err: err, Never: isFinal(err), IsFailure: errors.Is(err, verdict.ErrFinal)})
 }
 
 // await waits for the commit of the same file. The caller must hold mu. await unlocks it
@@ -337,9 +331,7 @@ func (p *prepare) run() {
 		return
 	}
 	in := &engine.Prepared{Sub: p.Sub, Serial: p.Serial}
-	if err := listInbox(c.ctx, inbox, in); err != nil {
-		in.Err = err.Error()
-	}
+	in.Err = listInbox(c.ctx, inbox, in)
 	c.mu.Lock()
 	if !c.stopped {
 		c.step(in)

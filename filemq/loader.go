@@ -87,7 +87,7 @@ func (ln *serverConn) load() {
 		s.mu.Unlock()
 		in := &engine.Loaded{Link: ln.link}
 		if data, err := ln.read(s.ctx, l); err != nil {
-			in.Err = err.Error()
+			in.Err = err
 		} else {
 			in.Data = data
 			in.Packed = ln.pack(l, data)

@@ -155,7 +155,7 @@ var (
 	// ErrChanged means that the file has changed since it was opened.
 	ErrChanged = errors.New("filemq: file changed while it was being read")
 	// ErrContent means that the content differs from what was announced.
-	ErrContent = errors.New("filemq: content does not match the announcement")
+	ErrContent = engine.ErrContent
 	// ErrBusy means that the same file is already being received.
 	ErrBusy = errors.New("filemq: file is being written")
 	// ErrFull means that the store is out of space.

@@ -133,7 +133,7 @@ func (w *world) load(server *engine.Server, l engine.Load) func() {
 			err = errors.New("cannot be read now")
 		}
 		if err != nil {
-			in.Err = err.Error()
+			in.Err = err
 		} else {
 			in.Data = make([]byte, l.N)
 			_, _ = c.ReadAt(in.Data, l.Offset)
@@ -265,7 +265,7 @@ func (p *inbox) keep(k *engine.Keep) {
 	}
 	if err != nil {
 		p.failed[k.Serial] = true
-		in.Err = err.Error()
+		in.Err = err
 		if part != nil {
 			_ = part.Close()
 		}

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"errors"
+
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 )
@@ -27,5 +29,5 @@ func (s *Server) noteRefusal(c *client, f *file, fx *Effects) {
 	failure := f.fact(verdict.Failed)
 	failure.Reason = treeentry.Refusal
 	s.observe(c, failure)
-	c.emit(Event{Kind: Failed, Path: f.entry.Path, Entry: f.entry, Reason: treeentry.Refusal}, fx)
+	c.emit(Event{Kind: Failed, Path: f.entry.Path, Entry: f.entry, Err: errors.New(treeentry.Refusal)}, fx)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"strings"
 	"time"
 
@@ -132,7 +133,7 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	s := &c.server
 	if s.state != dialing || why != s.lastErr {
 		// Report only once that a server cannot be reached.
-		fx.Events = append(fx.Events, Event{Kind: Disconnected, Link: s.link, Reason: why})
+		fx.Events = append(fx.Events, Event{Kind: Disconnected, Link: s.link, Err: errors.New(why)})
 	}
 	s.lostSubscription = s.lostSubscription || s.granted
 	s.resyncs = s.resyncs || s.flow.windowed
@@ -209,7 +210,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 			c.receiveChunk(now, m, fx)
 		}
 	case wire.SRSLY:
-		fx.Events = append(fx.Events, Event{Kind: Refused, Link: s.link, Reason: m.Reason})
+		fx.Events = append(fx.Events, Event{Kind: Refused, Link: s.link, Err: errors.New(m.Reason)})
 		s.backoff = refusedBackoff
 		c.disconnect(now, "refused", fx)
 	case wire.RTFM:

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -101,19 +102,17 @@ func (c *Client) inboxFor(m *wire.Msg, fx *Effects) (*subscription, string) {
 		if !ok {
 			continue
 		}
-		why := ""
-		switch err := CheckPath(m.Name); {
-		case err != nil:
-			why = err.Error()
-		case strings.HasSuffix(name, ".ln") && !c.cfg.Links:
-			why = "a C server announced it as a link"
-		default:
+		why := CheckPath(m.Name)
+		if why == nil && strings.HasSuffix(name, ".ln") && !c.cfg.Links {
+			why = errors.New("a C server announced it as a link")
+		}
+		if why == nil {
 			return w, name
 		}
 		c.reportRefusal(m, why, fx)
 		if c.last.path != m.Name {
 			c.last = finished{path: m.Name, size: -1} // report it only once
-			fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: m.Name, Reason: why})
+			fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: m.Name, Err: why})
 		}
 		break
 	}
@@ -135,7 +134,7 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 	switch {
 	case m.Offset > uint64(held):
 		c.incoming.skip = true
-		c.fileFailed(now, c.incoming, fmt.Sprintf("the file starts at byte %d, expected %d", m.Offset, held), fx)
+		c.fileFailed(now, c.incoming, fmt.Errorf("the file starts at byte %d, expected %d", m.Offset, held), fx)
 		return
 	case e.Size > c.cfg.Limits.File:
 		c.incoming.skip = true
@@ -149,9 +148,9 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 }
 
 // tooLarge refuses a file, and returns the reason.
-func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) string {
-	why := fmt.Sprintf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)
-	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e, Reason: why})
+func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) error {
+	why := fmt.Errorf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)
+	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e, Err: why})
 	return why
 }
 
@@ -191,12 +190,12 @@ func (c *Client) write(now mono.Time, cur *incomingFile, m *wire.Msg, fx *Effect
 	case n > 0 && at < cur.at && at+n <= cur.at:
 		return // a C server without credit repeats its last message
 	case at != cur.at:
-		c.abandonFile(now, cur, fmt.Sprintf("the file continues at byte %d, expected %d", m.Offset, cur.at), fx)
+		c.abandonFile(now, cur, fmt.Errorf("the file continues at byte %d, expected %d", m.Offset, cur.at), fx)
 	case n > limit-at:
-		c.abandonFile(now, cur, fmt.Sprintf("the file is longer than %d bytes", limit), fx)
+		c.abandonFile(now, cur, fmt.Errorf("the file is longer than %d bytes", limit), fx)
 	case m.EOF || n == 0:
 		if cur.entry.Size != Unknown && at+n != cur.entry.Size && !isAbort(m) {
-			c.abandonFile(now, cur, fmt.Sprintf("the file ends at byte %d of %d", at+n, cur.entry.Size), fx)
+			c.abandonFile(now, cur, fmt.Errorf("the file ends at byte %d of %d", at+n, cur.entry.Size), fx)
 			return
 		}
 		fallthrough
@@ -211,16 +210,16 @@ func (c *Client) write(now mono.Time, cur *incomingFile, m *wire.Msg, fx *Effect
 }
 
 // abandonFile drops the incoming file, because the server sends inconsistent data.
-func (c *Client) abandonFile(now mono.Time, cur *incomingFile, why string, fx *Effects) {
+func (c *Client) abandonFile(now mono.Time, cur *incomingFile, why error, fx *Effects) {
 	cur.skip = true
 	fx.Keeps = append(fx.Keeps, Keep{Op: KeepDiscard, Serial: cur.serial, Sub: cur.sub})
 	c.fileFailed(now, cur, why, fx)
 }
 
 // fileFailed reports that a file has failed, and schedules another request.
-func (c *Client) fileFailed(now mono.Time, a *incomingFile, why string, fx *Effects) {
+func (c *Client) fileFailed(now mono.Time, a *incomingFile, why error, fx *Effects) {
 	c.stats.Failed++
-	fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.at, Reason: why})
+	fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.at, Err: why})
 	for _, w := range c.subs {
 		if w.sub == a.sub {
 			c.repair(now, w)
@@ -262,7 +261,7 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 	}
 	ev := Event{Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.from}
 	switch {
-	case in.Err != "":
+	case in.Err != nil:
 		c.commitFailed(now, a, in, fx)
 		return
 	case a.entry.Deleted:
@@ -286,5 +285,5 @@ func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effe
 		c.fileFailed(now, a, in.Err, fx)
 		return
 	}
-	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Reason: in.Err})
+	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Err: in.Err})
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"encoding/binary"
+	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -86,17 +87,16 @@ func (c *Client) sendStored(now mono.Time, fx *Effects) {
 
 // addCause adds to a report why a file was not stored. A sender that is declined learns nothing more.
 func addCause(report *wire.Msg, result *Kept) {
-	// The error contains the path, which the sender chooses.
-	hasBadName := strings.Contains(result.Err, ErrName.Error()) && !strings.Contains(report.Path, ErrName.Error())
-	if result.Never && !hasBadName && !result.IsFailure {
+	if result.Never && !errors.Is(result.Err, ErrName) && !result.IsFailure {
 		report.Options.Add(optionDeclined, "1")
 		return
 	}
-	report.Options.Add(optionCause, strings.ToValidUTF8(result.Err[:min(len(result.Err), maxCause)], ""))
+	cause := result.Err.Error()
+	report.Options.Add(optionCause, strings.ToValidUTF8(cause[:min(len(cause), maxCause)], ""))
 }
 
 // reportRefusal reports a file that is not passed to an inbox, if the server waits for its result.
-func (c *Client) reportRefusal(m *wire.Msg, why string, fx *Effects) {
+func (c *Client) reportRefusal(m *wire.Msg, why error, fx *Effects) {
 	request := c.resultRequestOf(m)
 	c.report(&incomingFile{link: request.link, request: request, path: m.Name, entry: announced(&m.Headers)}, &Kept{Err: why}, fx)
 }

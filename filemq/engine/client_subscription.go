@@ -56,9 +56,9 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 		return
 	}
 	w := c.subs[i]
-	if in.Err != "" {
+	if in.Err != nil {
 		// Without the list of files, the server would send everything again.
-		fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: w.sub, Path: w.path, Reason: in.Err})
+		fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: w.sub, Path: w.path, Err: in.Err})
 		w.state = idle
 		c.repair(now, w)
 		return

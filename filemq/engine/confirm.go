@@ -1,6 +1,10 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/filemq/internal/wire"
+import (
+	"errors"
+
+	"github.com/zyremesh/go-zyre/filemq/internal/wire"
+)
 
 // FILEMQ has no acknowledgments, and a slow network may buffer a file long after accepting it. A
 // server therefore sends HUGZ after its last file, and the reply confirms that the client has read
@@ -46,7 +50,7 @@ func (s *Server) requestConfirmation(c *client, fx *Effects) {
 // failUnconfirmed reports the last file of a client that leaves before it has answered.
 func (c *client) failUnconfirmed(fx *Effects) {
 	if last := c.confirm.last; c.confirm.open > 0 && last.Path != "" {
-		c.emit(Event{Kind: Failed, Path: last.Path, Entry: last, Reason: "the client left before it confirmed the file"}, fx)
+		c.emit(Event{Kind: Failed, Path: last.Path, Entry: last, Err: errors.New("the client left before it confirmed the file")}, fx)
 	}
 	c.confirm = confirmation{}
 }

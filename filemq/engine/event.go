@@ -23,12 +23,12 @@ const (
 	Delivered
 	// Deleted means that a file was removed from the inbox.
 	Deleted
-	// Failed means that a file could not be sent or stored, as Reason explains. It will be retried.
+	// Failed means that a file could not be sent or stored, as Err explains. It will be retried.
 	Failed
 	// Refused means that the server has rejected this client, or that the client has rejected a
-	// file, as Reason explains.
+	// file, as Err explains.
 	Refused
-	// Disconnected means that the connection has closed, as Reason explains. A client reconnects
+	// Disconnected means that the connection has closed, as Err explains. A client reconnects
 	// automatically.
 	Disconnected
 )
@@ -63,8 +63,8 @@ type Event struct {
 	// is the number of bytes that the receiver already had.
 	Offset int64
 	// Files is the number of files that a new subscriber already has.
-	Files  int
-	Reason string
+	Files int
+	Err   error
 	// Behind is true, for a server's Disconnected, if the client had not received everything.
 	Behind bool
 }
@@ -93,8 +93,8 @@ func (ev *Event) String() string {
 			s += fmt.Sprintf(" %d bytes", ev.Entry.Size)
 		}
 	}
-	if ev.Reason != "" {
-		s += ": " + ev.Reason
+	if ev.Err != nil {
+		s += ": " + ev.Err.Error()
 	}
 	return s
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -67,14 +68,14 @@ func (w *fuzzedClient) input(op, arg byte) Input {
 		}
 		in := &Kept{Serial: w.waiting[0], Plain: arg&4 == 4, Ended: arg&8 == 8, From: int64(arg)}
 		if w.waiting = w.waiting[1:]; arg&1 == 1 {
-			in.Err, in.Never = "no", arg&2 == 2
+			in.Err, in.Never = errors.New("no"), arg&2 == 2
 		}
 		return in
 	case 7:
 		for serial := w.c.serial; serial+4 > w.c.serial && serial > 0; serial-- {
 			if _, ok := w.open[serial]; ok {
 				delete(w.open, serial) // the write fails
-				return &Kept{Serial: serial, Err: "no"}
+				return &Kept{Serial: serial, Err: errors.New("no")}
 			}
 		}
 		return &Fetching{Serial: w.c.serial - uint64(arg&3), Bytes: int64(arg)}

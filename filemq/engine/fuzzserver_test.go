@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"testing"
@@ -85,7 +86,7 @@ func (w *fuzzedServer) input(op, arg byte) Input {
 		}
 		in := &Loaded{Link: link, Data: make([]byte, line.load.N)}
 		if line.load = nil; arg&0xc0 == 0xc0 {
-			in.Data, in.Err = nil, "no"
+			in.Data, in.Err = nil, errors.New("no")
 		}
 		return in
 	case 6, 7, 8:

@@ -72,7 +72,7 @@ type Early struct {
 type Loaded struct {
 	Link Link
 	Data []byte
-	Err  string
+	Err  error
 	// Packed is all of Data, compressed with zstd. It may be set if the Load had Pack.
 	Packed []byte
 }
@@ -90,7 +90,7 @@ type Prepared struct {
 	Early  bool    // the inbox can start such downloads before the digest is known
 	Delta  bool    // the inbox supports delta updates
 	Modes  bool    // the inbox preserves modes
-	Err    string  // why the inbox could not be listed
+	Err    error   // why the inbox could not be listed
 }
 
 // Held is a partial file, with the number of bytes before its first gap.
@@ -103,10 +103,10 @@ type Held struct {
 // failed.
 type Kept struct {
 	Serial uint64
-	Entry  Entry  // the committed file
-	From   int64  // KeepFetch: number of bytes that were already present
-	Err    string // empty after success
-	Never  bool   // the failure is permanent: the name is invalid, or the file was declined
+	Entry  Entry // the committed file
+	From   int64 // KeepFetch: number of bytes that were already present
+	Err    error // nil after success
+	Never  bool  // the failure is permanent: the name is invalid, or the file was declined
 	// IsFailure makes the server learn Err even with Never, instead of taking the file for declined.
 	IsFailure bool
 	Plain     bool // no pieces are available: the server has to send files itself

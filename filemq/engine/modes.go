@@ -105,7 +105,7 @@ func (c *Client) receiveModes(m *wire.Msg, fx *Effects) bool {
 
 // keptModes handles the result of a KeepModes. Success causes no event, because nothing was delivered.
 func (c *Client) keptModes(a *incomingFile, in *Kept, fx *Effects) {
-	if in.Err != "" {
-		fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Reason: in.Err})
+	if in.Err != nil {
+		fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Err: in.Err})
 	}
 }

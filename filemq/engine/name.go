@@ -10,6 +10,9 @@ import (
 // ErrName means that a file name is invalid.
 var ErrName = errors.New("filemq: invalid file name")
 
+// ErrContent means that the content differs from what was announced. Clients send its text to the server.
+var ErrContent = errors.New("filemq: content does not match the announcement")
+
 // The maximum lengths of a name and of a segment, in bytes. The segment limit matches most file
 // systems.
 const (

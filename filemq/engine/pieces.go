@@ -63,7 +63,7 @@ func (s *Server) fetched(c *client, records []byte, report *wire.Msg, fx *Effect
 			}
 		} else {
 			ev.Kind = Failed
-			ev.Reason = s.observeFailure(c, f, report)
+			ev.Err = s.observeFailure(c, f, report)
 		}
 		c.emit(ev, fx)
 	}
@@ -78,7 +78,7 @@ func (s *Server) notStored(c *client, h *heldFile, report *wire.Msg, fx *Effects
 	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
 		c.cur.dropped = true
 	}
-	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: s.observeFailure(c, f, report)}, fx)
+	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Err: s.observeFailure(c, f, report)}, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file
@@ -126,7 +126,7 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 		}
 	}
 	c.server.sent = now
-	if a.delta && in.Err != "" && !in.Never {
+	if a.delta && in.Err != nil && !in.Never {
 		c.askWhole(a, fx)
 		return false
 	}
@@ -144,7 +144,7 @@ func (c *Client) report(a *incomingFile, result *Kept, fx *Effects) {
 	if !c.isOpen(a.link) {
 		return
 	}
-	h := heldFile{complete: result.Err == "", sha256: a.entry.SHA256, bytes: a.from, path: a.path}
+	h := heldFile{complete: result.Err == nil, sha256: a.entry.SHA256, bytes: a.from, path: a.path}
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: a.path}
 	m.Options.Add(optionHeld, string(h.append(nil)))
 	if !h.complete && a.request.link == a.link {

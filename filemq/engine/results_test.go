@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -49,8 +50,8 @@ func TestOnlyAServerThatAsksGetsResults(t *testing.T) {
 		var fx Effects
 		c := committingClient(isAsked)
 		c.Step(0, &Kept{Serial: 1}, &fx)
-		c.Step(0, &Kept{Serial: 2, Err: "disk full"}, &fx)
-		c.Step(0, &Kept{Serial: 3, Err: "denied by a rule", Never: true}, &fx)
+		c.Step(0, &Kept{Serial: 2, Err: errors.New("disk full")}, &fx)
+		c.Step(0, &Kept{Serial: 3, Err: errors.New("denied by a rule"), Never: true}, &fx)
 		var options []string
 		for _, send := range fx.Sends {
 			for name := range send.Msg.Options.All() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 func parseLink(l *enginetest.Line) Link { return Link(l.Numbered()) }
@@ -103,7 +104,7 @@ func parseInput(whole *enginetest.Line) Input {
 		e.SHA1 = SHA1{}
 		return &Early{Entry: e, Ended: l.Accept("ended")}
 	case "loaded":
-		in := &Loaded{Link: parseLink(l), Err: failure}
+		in := &Loaded{Link: parseLink(l), Err: errorOf(failure)}
 		if failure == "" {
 			in.Data = parseLoaded(l)
 		}
@@ -116,7 +117,7 @@ func parseInput(whole *enginetest.Line) Input {
 	case "kept":
 		why, never := strings.CutPrefix(failure, "forever: ")
 		why, plain := strings.CutPrefix(why, "no pieces: ")
-		return &Kept{Serial: uint64(l.Numbered()), Err: why, Never: never, Plain: plain, Ended: why == "ended"}
+		return &Kept{Serial: uint64(l.Numbered()), Err: errorOf(why), Never: never, Plain: plain, Ended: why == "ended"}
 	case "stored":
 		return &Stored{}
 	case "fetching":
@@ -126,8 +127,16 @@ func parseInput(whole *enginetest.Line) Input {
 	return nil
 }
 
+// errorOf returns the error that a script describes, or nil.
+func errorOf(failure string) error {
+	if failure == "" {
+		return nil
+	}
+	return errtext.Received(failure, ErrName)
+}
+
 func parsePrepared(l *enginetest.Line, failure string) *Prepared {
-	in := &Prepared{Sub: l.Numbered(), Serial: uint64(l.Numbered()), Err: failure}
+	in := &Prepared{Sub: l.Numbered(), Serial: uint64(l.Numbered()), Err: errorOf(failure)}
 	for l.More() {
 		if early := l.Accept("early"); early || l.Accept("pieces") {
 			in.Pieces = true

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"math"
 	"net/netip"
 	"slices"
@@ -137,7 +138,7 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	c.failUnconfirmed(fx)
 	s.observe(c, verdict.Fact{Kind: verdict.Closed})
 	if c.ready {
-		c.emit(Event{Kind: Disconnected, Reason: why, Behind: wasBehind}, fx)
+		c.emit(Event{Kind: Disconnected, Err: errors.New(why), Behind: wasBehind}, fx)
 	}
 	s.drop(c, fx)
 	c.clientName = ""

@@ -2,11 +2,13 @@ package engine
 
 import (
 	"encoding/binary"
+	"errors"
 	"slices"
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // A client that sends X-RESULTS can report what it has stored. A server that wants to know adds the header
@@ -82,8 +84,8 @@ func (s *Server) readStored(c *client, records []byte) {
 	}
 }
 
-// observeFailure passes on a client's report that it has not stored a file, and returns the event's reason.
-func (s *Server) observeFailure(c *client, f *file, report *wire.Msg) string {
+// observeFailure passes on a client's report that it has not stored a file, and returns the event's error.
+func (s *Server) observeFailure(c *client, f *file, report *wire.Msg) error {
 	fact := f.fact(verdict.Failed)
 	if _, isDeclined := report.Options.Get(optionDeclined); isDeclined {
 		fact.Kind = verdict.Declined
@@ -92,9 +94,9 @@ func (s *Server) observeFailure(c *client, f *file, report *wire.Msg) string {
 	fact.Reason = string(cause[:min(len(cause), maxCause)])
 	s.observe(c, fact)
 	if fact.Reason == "" {
-		return reasonNotStored
+		return errors.New(reasonNotStored)
 	}
-	return reasonNotStored + ": " + fact.Reason
+	return errtext.Received(reasonNotStored+": "+fact.Reason, ErrContent)
 }
 
 // isReplaced reports whether the node of a client has connected again.

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"io"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
@@ -67,8 +69,8 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 	case c.digesting.Path != "":
 		s.digested(now, c, in.Data)
 	case cur == nil: // the client was reset meanwhile
-	case in.Err != "" || len(in.Data) == 0:
-		s.abort(now, c, in.Err, fx)
+	case in.Err != nil || len(in.Data) == 0:
+		s.abort(now, c, cmp.Or(in.Err, io.ErrUnexpectedEOF), fx)
 	default:
 		if left := cur.entry.Size - cur.at; int64(len(in.Data)) > left {
 			in.Data = in.Data[:left]
@@ -123,7 +125,7 @@ func (s *Server) finish(c *client, fx *Effects) {
 
 // abort stops a file that cannot be read as announced. Usually, it has changed, and the
 // store will report that soon.
-func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
+func (s *Server) abort(now mono.Time, c *client, why error, fx *Effects) {
 	cur := c.cur
 	if cur.started {
 		end := wire.Msg{Offset: uint64(cur.at), EOF: true}
@@ -131,11 +133,11 @@ func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
 		s.sendChunk(c, end, fx)
 	}
 	fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry})
-	c.emit(Event{Kind: Failed, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.at, Reason: why}, fx)
+	c.emit(Event{Kind: Failed, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.at, Err: why}, fx)
 	c.cur = nil
 	f := s.tree.byPath[cur.entry.Path]
 	if f == nil || !f.entry.SameContent(&cur.entry) || cur.tries >= maxRetries || len(c.retries) >= maxRetryFiles {
-		s.observe(c, verdict.Fact{Kind: verdict.Failed, Path: cur.entry.Path, Revision: cur.rev, Reason: "the publisher cannot read it: " + why})
+		s.observe(c, verdict.Fact{Kind: verdict.Failed, Path: cur.entry.Path, Revision: cur.rev, Reason: "the publisher cannot read it: " + why.Error()})
 		return
 	}
 	c.addRetry(retry{at: now.Add(retryBackoff.After(cur.tries)), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1})

@@ -12,8 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -103,7 +105,7 @@ func (p *Job) warnOfShortfalls() {
 		if s.ID.IsZero() {
 			label = s.Name
 		}
-		s.Reason = rollout.WithAdvice(console.WithoutPackages(s.Reason))
+		s.Reason = console.WithoutPackages(s.Reason) + rollout.Advice(errtext.Received(s.Reason, fileguard.ErrChanged))
 		switch {
 		case isListed[s.ID.String()], p.Batch > 0:
 		case s.Cause == verdict.Left:

@@ -114,7 +114,7 @@ func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) 
 	var err error
 	found.Intact, err = r.inbox.Has(ctx, from, hooks.File(file))
 	if err != nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrUnknownPeer) { // otherwise, the publisher has left
-		found.Problem = WithAdvice(console.WithoutPackages(err.Error()))
+		found.Problem = console.WithoutPackages(err.Error()) + Advice(err)
 	}
 	if !found.Intact && r.command != nil {
 		_, err := r.finder.Lstat(r.inbox.Path(hooks.File(file)))

@@ -36,7 +36,7 @@ func (r *Receiver) serveDirs(ctx context.Context, call *service.Request, offer [
 		return nil, service.Fail(codeMalformed, "the offer must contain only directories")
 	}
 	if err := r.content.Take(ctx, call.Caller, offer); err != nil {
-		refusal := WithAdvice(console.WithoutPackages(err.Error()))
+		refusal := console.WithoutPackages(err.Error()) + Advice(err)
 		r.noteDirs(call, named.Dirs, refusal)
 		return nil, service.Fail(codeConflict, refusal)
 	}

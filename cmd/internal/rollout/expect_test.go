@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"encoding/json"
+	"errors"
 	"reflect"
 	"slices"
 	"testing"
@@ -106,7 +107,7 @@ func TestTheWireFormOfAQuery(t *testing.T) {
 }
 
 func TestOtherReasonsGetNoAdvice(t *testing.T) {
-	if got := WithAdvice("disk full"); got != "disk full" {
+	if got := Advice(errors.New("disk full")); got != "" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -216,12 +215,12 @@ func (r *Receiver) Queued() (n int) {
 	return n
 }
 
-// WithAdvice appends a hint about --overwrite if reason says that a file was modified locally.
-func WithAdvice(reason string) string {
-	if !strings.Contains(reason, fileguard.ErrChanged.Error()) {
-		return reason
+// Advice returns a hint about --overwrite to append to the text of err, or "" unless a file was modified locally.
+func Advice(err error) string {
+	if !errors.Is(err, fileguard.ErrChanged) {
+		return ""
 	}
-	return reason + ", or use zyre receive --overwrite"
+	return ", or use zyre receive --overwrite"
 }
 
 // Close waits for the running command, gives publishers time to fetch their results, and stops the

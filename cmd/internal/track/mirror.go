@@ -10,7 +10,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 
@@ -286,7 +285,7 @@ func (t *Mirror) clientConfig(a *auditor, keys *curve.Cert, events *transfer.Que
 	cfg := filemq.ClientConfig{
 		Endpoint: "tcp://" + a.server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: a.dst.log,
 		Notify: func(ev filemq.Event) {
-			if strings.Contains(ev.Reason, filemq.ErrContent.Error()) {
+			if errors.Is(ev.Err, filemq.ErrContent) {
 				hooks.Of(a.src).Reread(ev.Entry.Path)
 			}
 			a.noteEvent(&ev)

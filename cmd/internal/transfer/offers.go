@@ -68,7 +68,7 @@ func AcceptOffers(m *service.Mesh, c *content.Content, on *OfferHooks) (end func
 		case errors.Is(err, filemq.ErrDeclined):
 			reason = "declined"
 		case errors.Is(err, content.ErrNotTaken):
-			reason = rollout.WithAdvice(strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": "))
+			reason = strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": ") + rollout.Advice(err)
 		case err != nil:
 			return nil, err
 		}

@@ -121,7 +121,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 	// The publishers of these files were told that they have arrived.
 	for _, ev := range queue.Rest() {
 		if ev.Kind != content.Progress && !r.hasEnough() {
-			ev.Reason = rollout.WithAdvice(ev.Reason)
+			ev.Reason += rollout.Advice(ev.Err)
 			err = cmp.Or(err, r.print(&ev, out))
 		}
 	}
@@ -151,7 +151,7 @@ func (r *Receiver) run(ctx context.Context, node *zyre.Node, events <-chan conte
 				return err
 			}
 		case ev := <-events:
-			ev.Reason = rollout.WithAdvice(ev.Reason)
+			ev.Reason += rollout.Advice(ev.Err)
 			r.results.Note(&ev)
 			unfinished.note(&ev)
 			if r.Deadline.Limit > 0 {

@@ -37,7 +37,7 @@ func TestTheEngineAllocatesNothing(t *testing.T) {
 		"shout":   func() { send(shout); written() },
 		"stream": func() {
 			send(whisper)
-			if _, _, ok := e.Append(p.id, content, 64); !ok {
+			if _, _, ok := e.Append(p.id, content, 64, false); !ok {
 				t.Fatal("nothing was appended")
 			}
 			written()

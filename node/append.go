@@ -15,7 +15,7 @@ var whisperHead = zre.HeadSize(&zre.Msg{Kind: zre.KindWhisper})
 // engine then does not need the current time. size is the total length of content. The caller must
 // send the message on link, with the sequence number seq, before anything else. If ok is false,
 // Append has had no effect, and the caller must use Do instead.
-func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
+func (e *Engine) Append(id zre.ID, content [][]byte, size int, isUpkeep bool) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
 	if !e.mayAppend(p) {
 		return 0, 0, false
@@ -30,7 +30,7 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	}
 	seq = p.nextSeq(b)
 	b.ledger.sent++
-	b.ledger.noteOwn(content)
+	b.ledger.noteOwn(content, isUpkeep)
 	b.queue.msgs++
 	b.queue.bytes += whisperHead + size
 	e.appended.Msgs = 0
@@ -44,7 +44,7 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 // returns their number n. It accepts only messages that are a single frame of up to 255
 // bytes. The caller must send those n messages on link before anything else, numbered from first.
 // It must pass the remaining messages to AppendAll, Append or Do.
-func (e *Engine) AppendAll(now Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
+func (e *Engine) AppendAll(now Time, id zre.ID, messages [][][]byte, isUpkeep bool) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
 	if !e.mayAppend(p) || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
@@ -67,7 +67,7 @@ func (e *Engine) AppendAll(now Time, id zre.ID, messages [][][]byte) (link Link,
 	}
 	b.lastSeq += uint16(n)
 	p.countSent(now, n, &e.ticks)
-	b.ledger.noteOwnSeries(messages[:n])
+	b.ledger.noteOwnSeries(messages[:n], isUpkeep)
 	b.queue.add(now, n, size)
 	return b.link, first, n
 }

@@ -21,11 +21,11 @@ func TestAppendedHasOnlyTheKeptMessagesOfTheLastCall(t *testing.T) {
 		30ms whisper A0000000 "starts the timer for an acknowledgment"`)
 	for name, accepts := range map[string]func(zre.ID) bool{
 		"Append": func(to zre.ID) bool {
-			_, _, ok := s.e.Append(to, content, len(content[0]))
+			_, _, ok := s.e.Append(to, content, len(content[0]), false)
 			return ok
 		},
 		"AppendAll": func(to zre.ID) bool {
-			_, _, n := s.e.AppendAll(s.now, to, [][][]byte{content})
+			_, _, n := s.e.AppendAll(s.now, to, [][][]byte{content}, false)
 			return n == 1
 		},
 	} {
@@ -46,7 +46,7 @@ func TestAppendAllStartsTheTimeoutOfAnEmptyQueue(t *testing.T) {
 		start
 		10ms meet A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann
 		run 2s`)
-	if _, _, n := s.e.AppendAll(s.now, zre.ID{0xA0}, [][][]byte{{[]byte("text")}}); n != 1 {
+	if _, _, n := s.e.AppendAll(s.now, zre.ID{0xA0}, [][][]byte{{[]byte("text")}}, false); n != 1 {
 		t.Fatalf("AppendAll accepts %d messages, want 1", n)
 	}
 	if out := s.do(enginetest.Read(t, "run 3s")); !strings.Contains(out, "2.1s event EXIT A0000000 ann reason overflow") {

@@ -36,6 +36,8 @@ type WhisperTo struct {
 	// IsAnswer means that the application's event queue is full, and that it has just received a shout of
 	// this peer which still allows an answer. Such a whisper may exceed the limits of the peer's queue.
 	IsAnswer bool
+	// IsUpkeep means that a layer loses nothing if this message does not arrive, so StopNode neither awaits nor reports it.
+	IsUpkeep bool
 }
 
 // ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine does

@@ -24,10 +24,10 @@ func TestAppendDeclinesWhileCreditIsNeeded(t *testing.T) {
 	s, ann := withoutCredit(t)
 	content := [][]byte{[]byte("text")}
 	for _, want := range []bool{false, true} {
-		if _, _, n := s.e.AppendAll(s.now, ann, [][][]byte{content}); (n == 1) != want {
+		if _, _, n := s.e.AppendAll(s.now, ann, [][][]byte{content}, false); (n == 1) != want {
 			t.Errorf("AppendAll accepts %d messages", n)
 		}
-		if _, _, ok := s.e.Append(ann, content, framing.Size(content)); ok != want {
+		if _, _, ok := s.e.Append(ann, content, framing.Size(content), false); ok != want {
 			t.Errorf("Append reports %v, want %v", ok, want)
 		}
 		s.play(t, "1s read out1 | LEADER seq 0 group X-ZYRE-SESSION node unlimited")

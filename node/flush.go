@@ -48,12 +48,12 @@ func (e *Engine) closing() bool { return e.stopping || e.flush.active }
 // isConfirmed reports whether p has confirmed all whispers and shouts, except for upkeep.
 func (p *peer) isConfirmed() bool {
 	l := &p.mailbox.ledger
-	return l.confirmed() >= max(l.lastOwn, l.lastAwaited) && p.heldShouts.len() == 0
+	return l.confirmed() >= l.lastAwaited && p.heldShouts.len() == 0
 }
 
 // lacksOnlyUpkeep reports whether all that p has not acknowledged is upkeep. b has p's ledger.
 func (p *peer) lacksOnlyUpkeep(b *mailbox) bool {
-	return b != nil && b.ledger.acked >= max(b.ledger.lastOwn, b.ledger.lastAwaited) && p.heldShouts.len() == 0
+	return b != nil && b.ledger.acked >= b.ledger.lastAwaited && p.heldShouts.len() == 0
 }
 
 // unconfirmed returns how many messages p has not confirmed.

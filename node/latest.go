@@ -99,7 +99,7 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 			err = fmt.Errorf("%w: %d keys totaling %d bytes are queued for %s", ErrSlowPeer, p.heldShouts.len(), p.heldShouts.bytes, p.profile.name)
 		}
 	}
-	e.sendContent(now, ready, &e.scratchMsg, fx)
+	e.sendContent(now, ready, &e.scratchMsg, false, fx)
 	for _, p := range ready {
 		e.probeWindow(now, p, fx)
 	}
@@ -129,7 +129,7 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 			if !e.takeWindow(p, m) {
 				break
 			}
-			e.sendContent(now, []*peer{p}, m, fx)
+			e.sendContent(now, []*peer{p}, m, false, fx)
 		}
 		h.order = h.order[1:]
 		h.released++
@@ -152,7 +152,7 @@ func (e *Engine) releaseGroup(now mono.Time, group string, fx *Effects) {
 		rest := h.order[:0]
 		for _, k := range h.order {
 			if m := h.byKey[k]; k.group == group && p.mailbox.queue.hasRoom(shoutSize(m), &e.cfg.Limits) {
-				e.sendContent(now, []*peer{p}, m, fx)
+				e.sendContent(now, []*peer{p}, m, false, fx)
 				h.forget(k)
 			} else {
 				rest = append(rest, k)

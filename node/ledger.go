@@ -25,7 +25,7 @@ type ledger struct {
 	progressAt     mono.Time // when acked last grew, or sent last exceeded it
 
 	lastOwn      int64     // the value of sent that includes the application's last message: see mark.go
-	lastAwaited  int64     // the same for the last message of a layer that is not upkeep: see naming.IsUpkeep
+	lastAwaited  int64     // the same for the last message that is not upkeep: see WhisperTo.IsUpkeep
 	ackedByTCP   int64     // how many have reached the host of a peer that does not answer PING
 	outageSeenAt mono.Time // when hasStoppedReading last found the peer unreachable
 

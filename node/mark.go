@@ -41,25 +41,24 @@ type sessionOutcome struct {
 func isOwn(content [][]byte) bool { return !naming.IsLayerMessage(content[0]) }
 
 // noteOwn is called when a message has been added to sent.
-func (l *ledger) noteOwn(content [][]byte) {
+func (l *ledger) noteOwn(content [][]byte, isUpkeep bool) {
 	if isOwn(content) {
 		l.lastOwn = l.sent
-	} else if !naming.IsUpkeep(content[0]) {
+	}
+	if !isUpkeep {
 		l.lastAwaited = l.sent
 	}
 }
 
 // noteOwnSeries is like noteOwn for several messages.
-func (l *ledger) noteOwnSeries(messages [][][]byte) {
+func (l *ledger) noteOwnSeries(messages [][][]byte, isUpkeep bool) {
+	if !isUpkeep {
+		l.lastAwaited = l.sent
+	}
 	for later := range len(messages) {
-		content := messages[len(messages)-1-later]
-		number := l.sent - int64(later)
-		if isOwn(content) {
-			l.lastOwn = number
+		if isOwn(messages[len(messages)-1-later]) {
+			l.lastOwn = l.sent - int64(later)
 			return
-		}
-		if number > l.lastAwaited && !naming.IsUpkeep(content[0]) {
-			l.lastAwaited = number
 		}
 	}
 }

@@ -232,6 +232,8 @@ func (s *script) parseCommand(l *enginetest.Line) Command {
 		return &LeaveGroup{Group: l.Text()}
 	case "whisper":
 		return &WhisperTo{Peer: s.parseID(l), Content: parseFrames(l)}
+	case "upkeep":
+		return &WhisperTo{Peer: s.parseID(l.After("whisper")), Content: parseFrames(l), IsUpkeep: true}
 	case "answer":
 		c := &WhisperTo{Peer: s.parseID(l.After("whisper")), Content: parseFrames(l)}
 		c.IsAnswer = true

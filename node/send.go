@@ -41,7 +41,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
 	p.mailbox.ledger.noteBatch(c.Batch)
-	e.sendContent(now, []*peer{p}, &e.scratchMsg, fx)
+	e.sendContent(now, []*peer{p}, &e.scratchMsg, c.IsUpkeep, fx)
 	if c.Batch > 0 {
 		p.mailbox.ledger.lastOwn = p.mailbox.ledger.sent
 	}
@@ -74,19 +74,19 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		noteExceededLimits(members, len(content), bytes, fx)
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
-	e.sendContent(now, members, &e.scratchMsg, fx)
+	e.sendContent(now, members, &e.scratchMsg, false, fx)
 	return nil
 }
 
 // sendContent sends the whisper or shout m to peers that have room for it.
-func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects) {
+func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, isUpkeep bool, fx *Effects) {
 	var body *backlog.Body // one copy serves all
 	if slices.ContainsFunc(to, (*peer).keepsMessages) {
 		body = backlog.NewBody(m.Content, framing.Size(m.Content))
 	}
 	for _, p := range to {
 		p.countSent(now, 1, &e.ticks)
-		p.mailbox.ledger.noteOwn(m.Content)
+		p.mailbox.ledger.noteOwn(m.Content, isUpkeep)
 		p.mailbox.ledger.hasShouts = p.mailbox.ledger.hasShouts || m.Kind == zre.KindShout
 		e.spendCredit(p.mailbox, m.Content)
 		if p.keepsMessages() {

@@ -35,7 +35,7 @@ func TestAppendAllMatchesWhisperTo(t *testing.T) {
 					messages[i] = make([][]byte, 2)
 				}
 			}
-			link, first, n := quick.AppendAll(now, id, messages)
+			link, first, n := quick.AppendAll(now, id, messages, false)
 			appended += n
 			for i, content := range messages[:n] {
 				var fx Effects
@@ -59,10 +59,10 @@ func TestAppendAllMatchesWhisperTo(t *testing.T) {
 func TestAppendAllDeclinesUnknownPeers(t *testing.T) {
 	e, id := engineWithPeer(t, 2, Limits{}, 1)
 	whisper := [][][]byte{{[]byte("hello")}}
-	if _, _, n := e.AppendAll(0, zre.ID{7}, whisper); n != 0 {
+	if _, _, n := e.AppendAll(0, zre.ID{7}, whisper, false); n != 0 {
 		t.Error("a whisper to an unknown peer was accepted")
 	}
-	if _, _, n := e.AppendAll(0, id, nil); n != 0 {
+	if _, _, n := e.AppendAll(0, id, nil, false); n != 0 {
 		t.Error("some of no whispers were taken")
 	}
 }

@@ -79,7 +79,7 @@ func TestAppendMatchesWhisperTo(t *testing.T) {
 				c.Content[i] = make([]byte, rng.IntN(200))
 			}
 			err := plain.Do(now, c, &plainFx)
-			link, seq, ok := quick.Append(to, c.Content, framing.Size(c.Content))
+			link, seq, ok := quick.Append(to, c.Content, framing.Size(c.Content), false)
 			if ok {
 				appended++
 				got := Effects{Sends: []Send{{Link: link, Seq: seq, Msg: &zre.Msg{Kind: zre.KindWhisper, Content: c.Content}}}}

@@ -46,11 +46,11 @@ func TestOnlyThirdPartiesGetPingsWithinABurst(t *testing.T) {
 			got := burst(t, e, id, 1000, func(rest [][][]byte) (n int) {
 				switch method {
 				case "Append":
-					if _, _, ok := e.Append(id, rest[0], 1); ok {
+					if _, _, ok := e.Append(id, rest[0], 1, false); ok {
 						n = 1
 					}
 				case "AppendAll":
-					_, _, n = e.AppendAll(0, id, rest)
+					_, _, n = e.AppendAll(0, id, rest, false)
 				}
 				return n
 			})

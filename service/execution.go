@@ -87,7 +87,7 @@ func (x *execution) finish(body []byte, failure *Failure) {
 		var lead, put bool
 		if a.Short(maxBatchedSize) && a.Peer() != m.node.ID() {
 			msg, _, _ := a.Next()
-			lead, put = m.put(o, engine.Message{Peer: a.Peer(), Data: msg}, maxBatched)
+			lead, put = m.put(o, a.Last(msg), maxBatched)
 		}
 		if !put {
 			go m.answer(a)
@@ -212,7 +212,7 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 		var err error
 		isSmallEnding := last && len(msg) <= pacer.Small
 		if a.Peer() == m.node.ID() || isSmallEnding {
-			err = m.send(ctx, engine.Message{Peer: a.Peer(), Data: msg})
+			err = m.send(ctx, a.Last(msg))
 		} else {
 			err = m.transfer(ctx, a.Peer(), msg)
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // handlerContext is the context of a handler. Many handlers never wait for their context, so it creates
@@ -40,6 +42,9 @@ func (c *handlerContext) Err() error {
 func (c *handlerContext) Value(key any) any {
 	if key == (requestKey{}) {
 		return &c.request
+	}
+	if key == (naming.UpkeepKey{}) { // The node looks for it in each send, which should not allocate.
+		return nil
 	}
 	return c.materialize().Value(key)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -80,7 +81,7 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	}
 	m.mu.Unlock()
 	defer m.mu.Lock()
-	return m.node.Whisper(ctx, msg.Peer, msg.Data)
+	return m.node.Whisper(naming.WithUpkeep(ctx, msg.IsUpkeep), msg.Peer, msg.Data)
 }
 
 // reply sends a message that nobody waits for. If its peer does not read, it is dropped. The
@@ -113,11 +114,13 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	m.mu.Unlock()
 	o.frames = slices.Grow(o.frames, len(batched))
 	o.batch = o.batch[:0]
+	isUpkeep := true
 	for _, msg := range batched {
+		isUpkeep = isUpkeep && msg.IsUpkeep
 		o.frames = append(o.frames, msg.Data)
 		o.batch = append(o.batch, o.frames[len(o.frames)-1:])
 	}
-	n, err := m.node.WhisperBatch(ctx, o.peer, o.batch...)
+	n, err := m.node.WhisperBatch(naming.WithUpkeep(ctx, isUpkeep), o.peer, o.batch...)
 	gaveUp := err != nil && ctx.Err() != nil && m.sending.Err() == nil
 	m.mu.Lock()
 	m.engine.RecycleMessages(batched[:n])

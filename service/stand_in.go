@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -69,6 +70,6 @@ func (s *standIn) answer(ev *zyre.Event) {
 		defer s.answering.Delete(peer)
 		ctx, cancel := context.WithTimeout(context.Background(), maxLinger)
 		defer cancel()
-		_ = s.node.Whisper(ctx, peer, pacer.ProbeAnswer()) // Without it, the peer only waits longer.
+		_ = s.node.Whisper(naming.WithUpkeep(ctx, true), peer, pacer.ProbeAnswer()) // Without it, the peer only waits longer.
 	}()
 }

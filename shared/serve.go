@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/service"
@@ -99,8 +100,9 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Ques
 		sm.questions[q] = released
 		first, held = sm.machine.Asked(now, q)
 	})
+	summaries := naming.WithUpkeep(ctx, true) // they contain no entries
 	if first != nil {
-		if err := r.Send(ctx, first); err != nil {
+		if err := r.Send(summaries, first); err != nil {
 			return err
 		}
 	}
@@ -141,7 +143,7 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Ques
 	if err := sm.sendEntries(ctx, r, entries, q.TakesState); err != nil || q.Last == nil {
 		return err
 	}
-	return r.Send(ctx, q.Last)
+	return r.Send(summaries, q.Last)
 }
 
 func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*engine.Entry, withTTL bool) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -58,11 +59,12 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
-	if ctx.Err() == nil && n.append(peer, frames) {
+	isUpkeep := marksUpkeep(ctx, frames)
+	if ctx.Err() == nil && n.append(peer, frames, isUpkeep) {
 		return nil
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
-		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
+		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames), IsUpkeep: isUpkeep}
 		n.mu.scratch.whisper.IsAnswer = n.events.IsFull() && !n.isLayer(n.mu.scratch.frames) && n.events.HasUnanswered(peer)
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
@@ -89,10 +91,15 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	return n.explainWait(waited, err)
 }
 
+// marksUpkeep reports whether a layer sends frames with naming.WithUpkeep. Other messages do not pay for searching ctx.
+func marksUpkeep(ctx context.Context, frames [][]byte) bool {
+	return len(frames) > 0 && naming.IsLayerMessage(frames[0]) && ctx.Value(naming.UpkeepKey{}) != nil
+}
+
 // append queues a whisper behind others to the same peer: the usual case of a stream,
 // which needs neither the time nor an effect of the engine. In other cases, it does
 // nothing and returns false.
-func (n *Node) append(peer ID, frames [][]byte) bool {
+func (n *Node) append(peer ID, frames [][]byte, isUpkeep bool) bool {
 	size := framing.Size(frames)
 	if size >= sharedContent {
 		return false
@@ -102,7 +109,7 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 		n.mu.Unlock()
 		return false
 	}
-	number, seq, ok := n.mu.engine.Append(peer, frames, size)
+	number, seq, ok := n.mu.engine.Append(peer, frames, size, isUpkeep)
 	if !ok {
 		n.mu.Unlock()
 		return false

@@ -22,7 +22,7 @@ func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) 
 		if err := ctx.Err(); err != nil || len(messages) == 0 {
 			return sent, err
 		}
-		queued := n.series(peer, messages[sent:])
+		queued := n.series(peer, messages[sent:], marksUpkeep(ctx, messages[sent]))
 		if queued == 0 {
 			if err := n.Whisper(ctx, peer, messages[sent]...); err != nil {
 				return sent, err
@@ -37,7 +37,7 @@ func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) 
 }
 
 // series queues the first of messages, as many as are short and have room, under one lock.
-func (n *Node) series(peer ID, messages [][][]byte) int {
+func (n *Node) series(peer ID, messages [][][]byte, isUpkeep bool) int {
 	if len(messages) == 0 || !short(messages[0]) {
 		return 0
 	}
@@ -47,7 +47,7 @@ func (n *Node) series(peer ID, messages [][][]byte) int {
 		return 0
 	}
 	now := n.clock.now()
-	number, first, k := n.mu.engine.AppendAll(now, peer, messages)
+	number, first, k := n.mu.engine.AppendAll(now, peer, messages, isUpkeep)
 	if k == 0 {
 		n.mu.Unlock()
 		return 0

@@ -1,12 +1,13 @@
 package naming
 
 import (
-	"bytes"
+	"context"
 	"strings"
 )
 
 // Upkeep is the traffic with which the members of a map compare their copies. It contains no entries, so nothing
-// is lost if it does not arrive before a node stops.
+// is lost if it does not arrive before a node stops. Flow control counts as upkeep too, because it matters only
+// together with the messages that it paces.
 
 const (
 	// UpkeepID begins the ID of a call that is upkeep.
@@ -25,35 +26,17 @@ func IsUpkeepCall(name string, body []byte) bool {
 	return endpoint == "sync" || endpoint == "$ping" || isInvitation
 }
 
-// IsUpkeep reports whether a message with this first frame is upkeep, or flow control, which matters only
-// together with the messages that it paces.
-func IsUpkeep(frame []byte) bool {
-	if bytes.HasPrefix(frame, []byte("ZSV1 SOME ")) {
-		head, piece, _ := bytes.Cut(frame, []byte("\n\n"))
-		const offsetWord = 4
-		words := bytes.Fields(head)
-		return len(words) > offsetWord && string(words[offsetWord]) == "0" && isWholeUpkeep(piece)
-	}
-	return isWholeUpkeep(frame)
-}
+// IsUpkeepID reports whether a caller has marked the call with this ID as upkeep.
+func IsUpkeepID(id string) bool { return strings.HasPrefix(strings.TrimPrefix(id, ProbeID), UpkeepID) }
 
-func isWholeUpkeep(frame []byte) bool {
-	const idAt = len("ZSV1 CALL ")
-	if len(frame) < idAt {
-		return false
-	}
-	hasUpkeepID := bytes.HasPrefix(bytes.TrimPrefix(frame[idAt:], []byte(ProbeID)), []byte(UpkeepID))
-	switch string(frame[:idAt]) {
-	case "ZSV1 MARK ", "ZSV1 SEEN ", "ZSV1 DROP ":
-		return true
-	case "ZSV1 PART ":
-		return hasUpkeepID && describesMap(frame)
-	}
-	return hasUpkeepID && bytes.HasPrefix(frame, []byte("ZSV1 "))
-}
+// UpkeepKey is the context key of WithUpkeep.
+type UpkeepKey struct{}
 
-// describesMap reports whether a part of a sync response is a summary, as opposed to an entry.
-func describesMap(part []byte) bool {
-	_, body, _ := bytes.Cut(part, []byte("\n\n"))
-	return bytes.HasPrefix(body, []byte("ZKV1 STATE ")) || bytes.HasPrefix(body, []byte("ZKV1 WITHHELD "))
+// WithUpkeep returns the context for whispering messages of services. If isUpkeep is true, a closing node
+// neither awaits nor reports them.
+func WithUpkeep(ctx context.Context, isUpkeep bool) context.Context {
+	if !isUpkeep {
+		return ctx
+	}
+	return context.WithValue(ctx, UpkeepKey{}, true)
 }

@@ -142,6 +142,9 @@ func (a *Answer) Pending() bool { return a.part != nil && !a.closed }
 // Peer returns the caller.
 func (a *Answer) Peer() zre.ID { return a.peer.id }
 
+// Last returns the Message for the last data from Next.
+func (a *Answer) Last(data []byte) Message { return NewMessage(a.peer.id, a.id, data) }
+
 // Sent reports that the last message of an answer has been sent, or cannot be.
 func (e *Engine) Sent(a *Answer) { e.drop(a) }
 

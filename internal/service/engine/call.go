@@ -162,7 +162,7 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 		return e.choose(now, c)
 	case c.stop:
 		c.stop = false
-		return Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}, true
+		return NewMessage(c.peer.id, c.id, encode("STOP", nil, c.id)), true
 	case c.phase == callSent && c.owesCredit():
 		return e.more(now, c), true
 	}
@@ -178,7 +178,7 @@ func (c *Call) owesCredit() bool { return c.taken >= max(1, c.window/2) }
 
 // more returns the MORE for an attempt.
 func (e *Engine) more(now mono.Time, c *Call) Message {
-	return Message{Peer: c.peer.id, Data: encode("MORE", nil, c.id, strconv.FormatInt(e.grant(now, c), 10))}
+	return NewMessage(c.peer.id, c.id, encode("MORE", nil, c.id, strconv.FormatInt(e.grant(now, c), 10)))
 }
 
 // attemptOf returns the attempt that m begins, or nil if it is no longer in flight.
@@ -286,7 +286,7 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	c.timedOut = late && c.req.Timeout > 0
 	if c.phase == callSent {
 		send = !c.lost
-		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.stopWords()...)}
+		stop = NewMessage(c.peer.id, c.id, encode("STOP", nil, c.stopWords()...))
 		if late {
 			c.instance.penalty.timedOut(e.now)
 		}

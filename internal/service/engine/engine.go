@@ -154,9 +154,15 @@ type Owner interface{ owner() }
 
 // Message is a whisper to Peer, which may be this node itself.
 type Message struct {
-	Peer   zre.ID
-	Data   []byte
-	Begins *Call // the call that a CALL begins; nil for other messages
+	Peer     zre.ID
+	Data     []byte
+	Begins   *Call // the call that a CALL begins; nil for other messages
+	IsUpkeep bool  // see naming.WithUpkeep
+}
+
+// NewMessage returns a message of the call with this ID. It must not be a PART, which only its handler can classify.
+func NewMessage(to zre.ID, id string, data []byte) Message {
+	return Message{Peer: to, Data: data, IsUpkeep: naming.IsUpkeepID(id)}
 }
 
 // New returns an engine for one run of a node.
@@ -322,7 +328,7 @@ func (e *Engine) callAt(instance zre.ID, id []byte) *Call {
 // accumulate: beyond a limit they are dropped, and the calls time out.
 func (e *Engine) reply(to zre.ID, verb, text string, words ...string) {
 	if len(e.fx.Replies) < maxReplies {
-		e.fx.Replies = append(e.fx.Replies, Message{Peer: to, Data: encode(verb, []byte(text), words...)})
+		e.fx.Replies = append(e.fx.Replies, NewMessage(to, words[0], encode(verb, []byte(text), words...)))
 	}
 }
 

@@ -178,7 +178,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	if c.req.Key != "" {
 		b = wire.AppendLine(b, "key", c.req.Key)
 	}
-	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c}, true
+	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c, naming.IsUpkeepID(c.id)}, true
 }
 
 // awaitInstance lets a call that cannot be sent now wait, or fails it.

@@ -183,7 +183,7 @@ func (e *Pacer) ping(p *peer, service string) {
 	}
 	id := fmt.Sprintf("%s%x-%d", prefix, e.run, e.numbers)
 	head := wire.AppendFirst(nil, engine.Magic, "CALL", id, service+".$ping")
-	e.reply(p, wire.AppendBody(append(head, announcement...), nil))
+	e.replyAbout(p, id, wire.AppendBody(append(head, announcement...), nil))
 }
 
 // Sync probes the peers that have called recently. When one has answered, it has read all that
@@ -240,8 +240,14 @@ func (e *Pacer) learn(p *peer, s support) {
 	}
 }
 
+// reply sends a message of flow control.
 func (e *Pacer) reply(p *peer, data []byte) {
-	e.fx.Replies = append(e.fx.Replies, engine.Message{Peer: p.id, Data: data})
+	e.fx.Replies = append(e.fx.Replies, engine.Message{Peer: p.id, Data: data, IsUpkeep: true})
+}
+
+// replyAbout sends a message of the call with this ID.
+func (e *Pacer) replyAbout(p *peer, id string, data []byte) {
+	e.fx.Replies = append(e.fx.Replies, engine.NewMessage(p.id, id, data))
 }
 
 // control returns the head of a message whose words are numbers.

@@ -241,13 +241,13 @@ func (e *Pacer) refuse(p *peer, start []byte, total int64) []byte {
 	tooLarge := total > e.maxMessage
 	switch {
 	case request && tooLarge:
-		e.reply(p, fail(engine.CodeTooLarge, "the request is too large"))
+		e.replyAbout(p, string(id), fail(engine.CodeTooLarge, "the request is too large"))
 		return nil
 	case request:
-		e.reply(p, message("BUSY", "", string(id)))
+		e.replyAbout(p, string(id), message("BUSY", "", string(id)))
 		return nil
 	}
-	e.reply(p, message("STOP", "", string(id)))
+	e.replyAbout(p, string(id), message("STOP", "", string(id)))
 	if tooLarge {
 		return fail(engine.CodeTooLarge, "the answer is too large")
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
@@ -205,6 +204,6 @@ func TestSyncTellsTheMembersOfAMapFromCallers(t *testing.T) {
 		receive(e, 0, "CALL d map/a.sync\n\n")
 		e.Sync(0)
 		check.Equal(t, name+": synced", e.CallersSynced(), isMember)
-		check.Equal(t, name+": upkeep", naming.IsUpkeep(e.Effects().Replies[0].Data), isMember)
+		check.Equal(t, name+": upkeep", e.Effects().Replies[0].IsUpkeep, isMember)
 	}
 }

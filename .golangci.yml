@@ -88,6 +88,7 @@ linters:
             - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/appendfile$
             - github.com/zyremesh/go-zyre/internal/boxfile$
+            - github.com/zyremesh/go-zyre/internal/disk/formats$
             - github.com/zyremesh/go-zyre/internal/disk/jsonfile$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
             - github.com/zyremesh/go-zyre/internal/disk/tempdir$

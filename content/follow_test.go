@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -20,7 +21,7 @@ func TestAMissingFileCausesARecheck(t *testing.T) {
 	store, err := dirstore.Open(dirstore.Config{Dir: dir})
 	check.NoError(t, err)
 	defer store.Close()
-	receipts, err := fileguard.Open(dir, sendersName, nil)
+	receipts, err := fileguard.Open(dir, formats.Senders, nil)
 	check.NoError(t, err)
 	defer receipts.Close()
 	canceled, cancel := context.WithCancel(t.Context())

@@ -7,20 +7,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
-
-// sendersName is the inbox file that stores the receipts. No peer can send a file with this name,
-// because it begins with a dot.
-const sendersName = ".senders"
-
-// resultsName is the file in the inbox in which "zyre receive" records the results of its command.
-const resultsName = ".results-1"
 
 // recoverReceipts reports damaged receipts, and rebuilds those that it can. A failure is only logged,
 // because an inbox on a full disk must still open.
 func (c *Content) recoverReceipts(receipts *fileguard.Receipts) {
 	receipts.Damage().Report(c.log, "if the only receipt for a file was lost, that file is not updated until you remove it")
-	names, err := receipts.Recover(c.ctx, resultsName)
+	names, err := receipts.Recover(c.ctx, formats.Results)
 	if err != nil {
 		c.log.Warn("cannot recover lost file receipts", "inbox", c.opt.Inbox, "error", err)
 	} else if len(names) > 0 {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
@@ -24,7 +25,7 @@ import (
 // wins.
 const (
 	fileVersion   = 1
-	fileForm      = "zyre map 1 "
+	fileForm      = formats.MapMagic + "1 "
 	recordStart   = engine.Magic + " "
 	maxFirstLine  = 100
 	maxBuffer     = 64 << 10 // maximum size of a write buffer that is reused
@@ -166,7 +167,7 @@ func (s *file) formatError(data []byte) error {
 		return fmt.Errorf("%s begins with zeros: if it is this map's file and was damaged by a power cut, move it aside; otherwise choose another file", s.path)
 	}
 	version := 0
-	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {
+	if _, err := fmt.Sscanf(string(first), formats.MapMagic+"%d ", &version); err == nil && version > fileVersion {
 		return disk.Newer(s.path, version, fileVersion)
 	}
 	return fmt.Errorf("%s begins with %.30q, but this map's file must begin with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))

@@ -15,11 +15,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // The store's own directory and its files.
 const (
-	ownDir            = ".filemq"
+	ownDir            = formats.StoreDir
 	journalName       = ownDir + "/journal"
 	sourceJournalName = ownDir + "/source" // see hooks.StoreConfig.JournalIn
 	lockName          = ownDir + "/lock"
@@ -33,7 +34,7 @@ const (
 )
 
 // journalMagic is the header of a journal, including the format version.
-var journalMagic = []byte("filemq dirstore 1\n")
+var journalMagic = []byte(formats.JournalMagic + "1\n")
 
 // journal is an append-only file of index records, in which the last record for a name wins. It is
 // not flushed after each record: after a system crash, a scan recovers the lost records, except for

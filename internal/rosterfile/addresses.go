@@ -12,16 +12,13 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
-	// addressFile caches where other members were reached. Its name is hidden, so that a directory
-	// in which it is left behind still counts as vacant.
-	addressFile = ".addresses"
-	// addressMagic and addressVersion form the first line.
-	addressMagic   = "zyre-addresses "
+	// addressVersion follows formats.AddressesMagic in the first line.
 	addressVersion = 1
 
 	// maxAddresses limits the entries in the file, and therefore the dials of a starting node.
@@ -36,7 +33,7 @@ var errDamagedAddresses = errors.New("the file is damaged, and will be rewritten
 
 // Addresses implements access.AddressBook. The oldest address comes first.
 func (d Dir) Addresses() ([]access.Address, error) {
-	path := d.path(addressFile)
+	path := d.path(formats.RosterAddresses)
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file: delete it", path)
 	}
@@ -64,7 +61,7 @@ func (d Dir) Remember(reached []access.Address, policy *access.Policy) error {
 		if err != nil || !changed {
 			return err
 		}
-		return disk.SaveBytes(d.path(addressFile), 0o600, formatAddresses(merged))
+		return disk.SaveBytes(d.path(formats.RosterAddresses), 0o600, formatAddresses(merged))
 	})
 }
 
@@ -122,7 +119,7 @@ func addAddress(list []access.Address, a access.Address, inUse []access.Address)
 }
 
 func formatAddresses(list []access.Address) []byte {
-	text := fmt.Appendf(nil, "%s%d\n", addressMagic, addressVersion)
+	text := fmt.Appendf(nil, "%s%d\n", formats.AddressesMagic, addressVersion)
 	for _, a := range list {
 		text = fmt.Appendf(text, "%s %d %s\n", a.Key, a.BeaconPort, a.Endpoint)
 	}
@@ -132,7 +129,7 @@ func formatAddresses(list []access.Address) []byte {
 // parseAddresses returns the intact entries of a file, even with an error.
 func parseAddresses(text string) (list []access.Address, err error) {
 	header, body, complete := strings.Cut(text, "\n")
-	number, hasMagic := strings.CutPrefix(strings.TrimSpace(header), addressMagic)
+	number, hasMagic := strings.CutPrefix(strings.TrimSpace(header), formats.AddressesMagic)
 	version, _ := strconv.Atoi(number) // 0 if it is not a number
 	switch {
 	case hasMagic && version > addressVersion:

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
@@ -44,7 +45,7 @@ func TestAddressesOfVersion1Open(t *testing.T) {
 	d := initialized(t)
 	sample, err := os.ReadFile("testdata/addresses-v1")
 	check.NoError(t, err)
-	check.NoError(t, os.WriteFile(d.path(addressFile), sample, 0o600))
+	check.NoError(t, os.WriteFile(d.path(formats.RosterAddresses), sample, 0o600))
 	key, err := curve.ParseKey("k6xdMWjr]kas4!Zr<D:KdmEkFP54q:Z0LQeD2lCP")
 	check.NoError(t, err)
 	want := []access.Address{
@@ -61,7 +62,7 @@ func TestAddressesAreWrittenOnlyOnChange(t *testing.T) {
 	d := initialized(t)
 	both := []access.Address{address(0, 1), address(1, 2)}
 	check.NoError(t, d.Remember(both, listing(2)))
-	lock, err := disk.LockBeside(d.path(rosterFile)) // makes every write fail
+	lock, err := disk.LockBeside(d.path(formats.Roster)) // makes every write fail
 	check.NoError(t, err)
 	check.NoError(t, d.Remember(both[1:], listing(2)))
 	check.NoError(t, d.Remember(nil, listing(2)))
@@ -127,7 +128,7 @@ func TestDamagedAddressesAreRewritten(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := initialized(t)
-			check.NoError(t, os.WriteFile(d.path(addressFile), []byte(c.text), 0o600))
+			check.NoError(t, os.WriteFile(d.path(formats.RosterAddresses), []byte(c.text), 0o600))
 			if got, err := d.Addresses(); !errors.Is(err, errDamagedAddresses) || !slices.Equal(got, c.left) {
 				t.Errorf("got %v, %v", got, err)
 			}
@@ -140,7 +141,7 @@ func TestDamagedAddressesAreRewritten(t *testing.T) {
 func TestAddressesOfALaterVersionArePreserved(t *testing.T) {
 	d := initialized(t)
 	const later = "zyre-addresses 2\nunknown\n"
-	check.NoError(t, os.WriteFile(d.path(addressFile), []byte(later), 0o600))
+	check.NoError(t, os.WriteFile(d.path(formats.RosterAddresses), []byte(later), 0o600))
 	check.NoError(t, d.Remember([]access.Address{address(0, 1)}, listing(1)))
 	if got, err := d.Addresses(); !errors.Is(err, disk.ErrNewer) || got != nil {
 		t.Errorf("got %v, %v", got, err)
@@ -155,15 +156,15 @@ func TestLeaveRemovesAddresses(t *testing.T) {
 	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the directory is left: %v", err)
 	}
-	if !textfile.IsLeftover(addressFile) {
+	if !textfile.IsLeftover(formats.RosterAddresses) {
 		t.Error("a directory with this file would not count as vacant")
 	}
 }
 
 func TestADirectoryInPlaceOfTheAddressesIsReported(t *testing.T) {
 	d := initialized(t)
-	check.NoError(t, os.Mkdir(d.path(addressFile), 0o700))
-	if _, err := d.Addresses(); err == nil || err.Error() != d.path(addressFile)+" is not a regular file: delete it" {
+	check.NoError(t, os.Mkdir(d.path(formats.RosterAddresses), 0o700))
+	if _, err := d.Addresses(); err == nil || err.Error() != d.path(formats.RosterAddresses)+" is not a regular file: delete it" {
 		t.Errorf("got %v", err)
 	}
 }

@@ -14,22 +14,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 var errNoName = errors.New("the roster directory is not set: specify its path, such as zyre/roster in the user's configuration directory")
 
-// The files in a member's directory.
-const (
-	rosterFile      = "roster"
-	ownerFile       = "owner"      // the public key of the owner that this member trusts
-	certFile        = "key"        // the member's CURVE certificate
-	secretFile      = "key_secret" // the certificate including the secret key
-	lockFile        = "roster.lock"
-	signingFile     = "signing.key" // exists only in the owner's directory
-	unconfirmedFile = "unconfirmed" // the owner's list of keys that have not confirmed an invitation
-)
+const lockFile = formats.Roster + ".lock"
 
 const (
 	// ownerLockTimeout is how long a change waits for another program that is writing to the directory.
@@ -72,16 +64,18 @@ func withAdvice(err error, advice string) error {
 }
 
 // IsMember reports whether the directory belongs to a mesh, even if it is damaged.
-func (d Dir) IsMember() bool { return d.has(rosterFile) || d.has(ownerFile) }
+func (d Dir) IsMember() bool { return d.has(formats.Roster) || d.has(formats.RosterOwner) }
 
 // IsOwner reports whether the directory contains a signing key.
-func (d Dir) IsOwner() bool { return d.has(signingFile) }
+func (d Dir) IsOwner() bool { return d.has(formats.RosterSigningKey) }
 
 // SecretFiles returns the paths at which the directory may contain secret keys.
-func (d Dir) SecretFiles() []string { return []string{d.path(secretFile), d.path(signingFile)} }
+func (d Dir) SecretFiles() []string {
+	return []string{d.path(formats.RosterSecret), d.path(formats.RosterSigningKey)}
+}
 
 // Stat returns the FileInfo of the roster file.
-func (d Dir) Stat() (fs.FileInfo, error) { return os.Stat(d.path(rosterFile)) }
+func (d Dir) Stat() (fs.FileInfo, error) { return os.Stat(d.path(formats.Roster)) }
 
 // latest is the roster that this process has last loaded or stored. A file with the same text need not be parsed and
 // verified again, which costs far more than reading it.
@@ -96,9 +90,9 @@ func (d Dir) Load() (*Roster, error) {
 		text := fmt.Sprintf("%s has no roster: create a mesh with zyre roster init, or join one with zyre roster join", d)
 		return nil, errtext.New(text, fs.ErrNotExist)
 	}
-	data, err := textfile.Bytes(d.path(rosterFile), maxFile, textfile.Anyone)
+	data, err := textfile.Bytes(d.path(formats.Roster), maxFile, textfile.Anyone)
 	if errors.Is(err, textfile.ErrSize) {
-		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", d.path(rosterFile), repairAdvice)
+		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", d.path(formats.Roster), repairAdvice)
 	}
 	if err != nil {
 		return nil, withAdvice(err, repairAdvice)
@@ -108,16 +102,16 @@ func (d Dir) Load() (*Roster, error) {
 		r, err = Parse(data)
 	}
 	if err != nil {
-		return nil, withAdvice(fmt.Errorf("%s: %w", d.path(rosterFile), err), repairAdvice)
+		return nil, withAdvice(fmt.Errorf("%s: %w", d.path(formats.Roster), err), repairAdvice)
 	}
 	latest.Store(r)
-	owner, err := d.readKey(ownerFile, textfile.GroupWrites)
+	owner, err := d.readKey(formats.RosterOwner, textfile.GroupWrites)
 	switch {
 	case errors.Is(err, fs.ErrNotExist): // the program that created the directory was killed before its last step
 	case err != nil:
 		return nil, err
 	case !r.Owner.Equal(ed25519.PublicKey(owner)):
-		return nil, fmt.Errorf("%s was signed by a different owner than this directory trusts; %s", d.path(rosterFile), repairAdvice)
+		return nil, fmt.Errorf("%s was signed by a different owner than this directory trusts; %s", d.path(formats.Roster), repairAdvice)
 	}
 	return r, nil
 }
@@ -143,9 +137,9 @@ func (d Dir) Open() (*Roster, *curve.Cert, error) {
 }
 
 func (d Dir) loadCert() (*curve.Cert, error) {
-	cert, err := curve.Load(d.path(secretFile))
+	cert, err := curve.Load(d.path(formats.RosterSecret))
 	if err == nil && !cert.HasSecret() {
-		return nil, fmt.Errorf("%s has no secret key", d.path(secretFile))
+		return nil, fmt.Errorf("%s has no secret key", d.path(formats.RosterSecret))
 	}
 	return cert, err
 }
@@ -171,7 +165,7 @@ func (d Dir) writeKey(file string, key []byte) error {
 func (d Dir) locked(timeout time.Duration, work func() error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	lock, err := disk.AwaitLock(ctx, d.path(rosterFile))
+	lock, err := disk.AwaitLock(ctx, d.path(formats.Roster))
 	if err != nil {
 		return err
 	}
@@ -193,7 +187,7 @@ func (d Dir) Save(r *Roster) error {
 		if err == nil && r.Owner.Equal(stored.Owner) && !r.Supersedes(stored) {
 			return nil
 		}
-		owner, _ := d.readKey(ownerFile, textfile.GroupWrites) // only a fallback: a valid stored roster identifies the owner
+		owner, _ := d.readKey(formats.RosterOwner, textfile.GroupWrites) // only a fallback: a valid stored roster identifies the owner
 		if err == nil {
 			owner = stored.Owner
 		}
@@ -201,7 +195,7 @@ func (d Dir) Save(r *Roster) error {
 			return fmt.Errorf("%s no longer belongs to this mesh", d)
 		}
 		if err != nil {
-			_, _ = disk.CopyAside(disk.OS, d.path(rosterFile)) // it may be missing, and the repair matters more
+			_, _ = disk.CopyAside(disk.OS, d.path(formats.Roster)) // it may be missing, and the repair matters more
 		}
 		return d.write(r)
 	})
@@ -210,5 +204,5 @@ func (d Dir) Save(r *Roster) error {
 // write replaces the stored roster. The caller must hold the lock.
 func (d Dir) write(r *Roster) error {
 	latest.Store(r)
-	return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
+	return disk.SaveBytes(d.path(formats.Roster), 0o600, r.Text)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -86,7 +87,7 @@ func TestBadTermsAreNotSaved(t *testing.T) {
 			t.Errorf("%+v gives %v, want %q", terms, err, want)
 		}
 	}
-	if d.has(invitationsFile) {
+	if d.has(formats.RosterInvitations) {
 		t.Error("an invitation was saved")
 	}
 	longest := strings.Repeat("a", 51)
@@ -99,7 +100,7 @@ func TestADamagedInvitationAdmitsNobody(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "damaged", "\x00\x00": "damaged", `{"version":1,"invitations":[null]}`: "damaged", `{"version":2,"invitations":3}`: "use a newer go-zyre",
 	} {
-		check.NoError(t, os.WriteFile(d.path(invitationsFile), []byte(text), 0o600))
+		check.NoError(t, os.WriteFile(d.path(formats.RosterInvitations), []byte(text), 0o600))
 		wantEnroll(t, d, in, 1, "a", want)
 	}
 }
@@ -137,10 +138,10 @@ func TestAnOwnerThatIsKilledBeforeItSignsLosesNoSlot(t *testing.T) {
 	for _, next := range []byte{1, 2} {
 		d := initialized(t)
 		in := open(t, d, sensors(1), noon)
-		before, err := os.ReadFile(d.path(rosterFile))
+		before, err := os.ReadFile(d.path(formats.Roster))
 		check.NoError(t, err)
 		wantEnroll(t, d, in, 1, "a", "s-a")
-		check.NoError(t, os.WriteFile(d.path(rosterFile), before, 0o600))
+		check.NoError(t, os.WriteFile(d.path(formats.Roster), before, 0o600))
 		wantEnroll(t, d, in, next, "a", "s-a")
 		wantEnroll(t, d, in, 3, "b", "all its devices")
 	}

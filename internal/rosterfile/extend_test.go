@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -61,7 +62,7 @@ func TestWhichInvitationsCanBeReused(t *testing.T) {
 		"another prefix since": {3, func(t *testing.T, d Dir, _ *Invitation) {
 			open(t, d, Terms{Prefix: "lamp", Count: 1}, noon.Add(2*time.Hour))
 		}, Terms{}, extend, 5 * time.Hour, "3 until 18:00"},
-		"no signing key": {3, func(t *testing.T, d Dir, _ *Invitation) { check.NoError(t, d.remove(signingFile)) }, Terms{}, extend, 0, "is missing"},
+		"no signing key": {3, func(t *testing.T, d Dir, _ *Invitation) { check.NoError(t, d.remove(formats.RosterSigningKey)) }, Terms{}, extend, 0, "is missing"},
 
 		"readmit when used up":    {2, end, Terms{}, readmit, time.Minute, "2 until 13:00"},
 		"readmit when expired":    {3, nil, Terms{}, readmit, time.Hour, "add --extend"},

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -67,7 +68,7 @@ func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
 		"a different owner":        sample(t).Text,
 		"exceeds the maximum size": make([]byte, maxFile+1),
 	} {
-		check.NoError(t, os.WriteFile(d.path(rosterFile), text, 0o600))
+		check.NoError(t, os.WriteFile(d.path(formats.Roster), text, 0o600))
 		_, _, err := d.Open()
 		wantError(t, err, want)
 		wantError(t, err, "from another member's directory")

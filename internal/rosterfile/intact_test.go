@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -18,18 +19,18 @@ func TestSaveLeavesARosterOfANewerFormat(t *testing.T) {
 	check.NoError(t, d.Init("ann"))
 	r := check.Must(d.Load())
 	const newer = "zyre-roster 2\n"
-	hosttest.WriteFile(t, d.path(rosterFile), newer)
+	hosttest.WriteFile(t, d.path(formats.Roster), newer)
 	if err := d.Save(r); !errors.Is(err, disk.ErrNewer) || strings.Contains(err.Error(), repairAdvice) {
 		t.Errorf("Save returns %v", err)
 	}
-	check.Equal(t, "content", string(check.Must(os.ReadFile(d.path(rosterFile)))), newer)
+	check.Equal(t, "content", string(check.Must(os.ReadFile(d.path(formats.Roster)))), newer)
 }
 
 func TestSaveKeepsACopyOfADamagedRosterUntilLeave(t *testing.T) {
 	d := initialized(t)
 	r := check.Must(d.Load())
 	for _, damaged := range []string{"first", "second", "third"} {
-		hosttest.WriteFile(t, d.path(rosterFile), damaged)
+		hosttest.WriteFile(t, d.path(formats.Roster), damaged)
 		check.NoError(t, d.Save(r))
 	}
 	check.Equal(t, "first copy", string(check.Must(os.ReadFile(d.path("roster.damaged")))), "first")
@@ -42,7 +43,7 @@ func TestADanglingLinkIsNeitherMissingNorDamaged(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("symbolic links need a privilege")
 	}
-	for _, file := range []string{"", rosterFile, ownerFile, secretFile} {
+	for _, file := range []string{"", formats.Roster, formats.RosterOwner, formats.RosterSecret} {
 		d := Dir(filepath.Join(t.TempDir(), "roster"))
 		check.NoError(t, d.Init("ann"))
 		check.NoError(t, errors.Join(os.RemoveAll(d.path(file)), os.Symlink("unmounted", d.path(file))))

@@ -15,12 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 const (
-	// invitationsFile starts with a dot, so that a directory in which it is left behind still counts as vacant.
-	invitationsFile    = ".invitations"
 	invitationsVersion = 1
 	// maxInvitations limits the size of that file, in bytes.
 	maxInvitations = 16 << 20
@@ -55,7 +54,7 @@ type Invitation struct {
 
 	readmit     string                      // the removed name that one new key may take
 	readmitFrom int                         // the number of devices when the run began
-	file        atomic.Pointer[invitations] // invitationsFile as it was last read or written; it is shared, and must not change
+	file        atomic.Pointer[invitations] // formats.RosterInvitations as it was last read or written; it is shared, and must not change
 }
 
 // Device is a key that an invitation has admitted.
@@ -72,7 +71,7 @@ type invitations struct {
 	text []byte // the file that was read or written
 }
 
-// storedInvitations is the content of invitationsFile.
+// storedInvitations is the content of formats.RosterInvitations.
 type storedInvitations struct {
 	Version int           `json:"version"`
 	Open    []*Invitation `json:"invitations"`
@@ -138,7 +137,7 @@ func (all *invitations) remove(in *Invitation) {
 
 // loadInvitations reads the file. It returns known, which may be nil, if the file has not changed.
 func (d Dir) loadInvitations(known *invitations) (*invitations, error) {
-	path := d.path(invitationsFile)
+	path := d.path(formats.RosterInvitations)
 	data, err := textfile.Bytes(path, maxInvitations, textfile.GroupWrites)
 	if errors.Is(err, fs.ErrNotExist) {
 		return &invitations{}, nil
@@ -175,7 +174,7 @@ func (in *Invitation) isDamaged() bool {
 // saveInvitations replaces the file, or removes it if it would be empty. The caller must hold the lock.
 func (d Dir) saveInvitations(all *invitations) error {
 	if len(all.list) == 0 {
-		return d.remove(invitationsFile)
+		return d.remove(formats.RosterInvitations)
 	}
 	stored := storedInvitations{Version: invitationsVersion}
 	for _, in := range all.list {
@@ -190,10 +189,10 @@ func (d Dir) saveInvitations(all *invitations) error {
 		return err
 	}
 	if len(data) >= maxInvitations {
-		return fmt.Errorf("%s would exceed %d bytes: revoke the invitations that you no longer need", d.path(invitationsFile), maxInvitations)
+		return fmt.Errorf("%s would exceed %d bytes: revoke the invitations that you no longer need", d.path(formats.RosterInvitations), maxInvitations)
 	}
 	all.text = append(data, '\n')
-	return disk.SaveBytes(d.path(invitationsFile), 0o600, all.text)
+	return disk.SaveBytes(d.path(formats.RosterInvitations), 0o600, all.text)
 }
 
 // Invitations returns the saved invitations, including those that have expired or ended.
@@ -284,7 +283,7 @@ func (d Dir) EndInvitation(in *Invitation, isOver func(Progress) bool) (final Pr
 // nor the previous one ever works again. It returns the final state, with the devices of both.
 func (d Dir) RevokeInvitation(prefix string) (final Progress, err error) {
 	missing := fmt.Errorf("%s has no open invitation for %q: it was revoked, or was created with another NAME or roster directory", d, prefix)
-	if !d.has(invitationsFile) {
+	if !d.has(formats.RosterInvitations) {
 		return final, missing // the directory may not exist, and cannot be locked then
 	}
 	err = d.locked(ownerLockTimeout, func() error {

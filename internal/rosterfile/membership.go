@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -18,8 +19,8 @@ import (
 const serialEntry = "serial"
 
 // allFiles is in deletion order, so that the roster is removed before any key.
-var allFiles = []string{rosterFile, rosterFile + disk.AsideSuffix, rosterFile + disk.AsideSuffix + "-latest",
-	ownerFile, addressFile, invitationsFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
+var allFiles = []string{formats.Roster, formats.Roster + disk.AsideSuffix, formats.Roster + disk.AsideSuffix + "-latest",
+	formats.RosterOwner, formats.RosterAddresses, formats.RosterInvitations, formats.RosterUnconfirmed, formats.RosterSigningKey, formats.RosterSecret, formats.RosterCert, lockFile}
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
 // The error matches fs.ErrExist if the directory belongs to a mesh.
@@ -35,8 +36,8 @@ func (d Dir) CheckVacant() error {
 	if err != nil {
 		return err
 	}
-	hasRoster := d.has(rosterFile)
-	isOwnerWithoutRoster := !hasRoster && d.has(ownerFile) && d.IsOwner()
+	hasRoster := d.has(formats.Roster)
+	isOwnerWithoutRoster := !hasRoster && d.has(formats.RosterOwner) && d.IsOwner()
 	if hasRoster || isOwnerWithoutRoster {
 		text := fmt.Sprintf("%s already belongs to a member: choose another directory, or first run: zyre roster leave --roster '%[1]s'", d)
 		return errtext.New(text, fs.ErrExist)
@@ -86,10 +87,10 @@ func (d Dir) saveCert(cert *curve.Cert) error {
 		return err
 	}
 	defer clear(secret)
-	if err := disk.SaveBytes(d.path(certFile), 0o644, cert.AppendPublic(nil)); err != nil {
+	if err := disk.SaveBytes(d.path(formats.RosterCert), 0o644, cert.AppendPublic(nil)); err != nil {
 		return err
 	}
-	return disk.Create(d.path(secretFile), 0o600, secret)
+	return disk.Create(d.path(formats.RosterSecret), 0o600, secret)
 }
 
 // SaveSerial records the serial with which cert has joined. A name does not show where its prefix ends.
@@ -99,12 +100,12 @@ func (d Dir) SaveSerial(cert *curve.Cert, serial string) error {
 	if err != nil {
 		return err
 	}
-	return d.locked(ownerLockTimeout, func() error { return disk.SaveBytes(d.path(certFile), 0o644, cert.AppendPublic(nil)) })
+	return d.locked(ownerLockTimeout, func() error { return disk.SaveBytes(d.path(formats.RosterCert), 0o644, cert.AppendPublic(nil)) })
 }
 
 // Serial returns the argument of SaveSerial, or "" if it is unknown.
 func (d Dir) Serial() string {
-	text, _ := textfile.Bytes(d.path(certFile), maxKeyFile, textfile.Anyone) // a member works without this file
+	text, _ := textfile.Bytes(d.path(formats.RosterCert), maxKeyFile, textfile.Anyone) // a member works without this file
 	cert, err := curve.ParseCert(text)
 	if err != nil {
 		return ""
@@ -121,19 +122,19 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 		if err := d.CheckVacant(); err != nil {
 			return err
 		}
-		if err := d.remove(ownerFile, invitationsFile, unconfirmedFile, signingFile); err != nil {
+		if err := d.remove(formats.RosterOwner, formats.RosterInvitations, formats.RosterUnconfirmed, formats.RosterSigningKey); err != nil {
 			return err
 		}
 		if signing != nil {
-			if err := d.writeKey(signingFile, signing.Seed()); err != nil {
+			if err := d.writeKey(formats.RosterSigningKey, signing.Seed()); err != nil {
 				return err
 			}
 		}
 		if err := d.write(r); err != nil {
 			return err
 		}
-		if err := d.writeKey(ownerFile, r.Owner); err != nil {
-			return errors.Join(err, d.remove(rosterFile))
+		if err := d.writeKey(formats.RosterOwner, r.Owner); err != nil {
+			return errors.Join(err, d.remove(formats.Roster))
 		}
 		return nil
 	})
@@ -141,10 +142,10 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 
 // FinishEnter completes an Enter that a power cut interrupted after it had stored r.
 func (d Dir) FinishEnter(r *Roster) error {
-	if d.has(ownerFile) {
-		return disk.FlushName(d.path(ownerFile)) // the program may have been killed before it flushed
+	if d.has(formats.RosterOwner) {
+		return disk.FlushName(d.path(formats.RosterOwner)) // the program may have been killed before it flushed
 	}
-	return d.locked(ownerLockTimeout, func() error { return d.writeKey(ownerFile, r.Owner) })
+	return d.locked(ownerLockTimeout, func() error { return d.writeKey(formats.RosterOwner, r.Owner) })
 }
 
 // Init creates a new roster. The directory becomes that of its owner, who is also the first

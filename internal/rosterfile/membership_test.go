@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -50,13 +51,13 @@ func TestJoiningAndLeaving(t *testing.T) {
 	}
 
 	// The leftovers of an attempt to create a mesh must not make a member an owner.
-	copyFile(t, owner.path(signingFile), d.path(signingFile))
+	copyFile(t, owner.path(formats.RosterSigningKey), d.path(formats.RosterSigningKey))
 	r, err := owner.Admit(cert.PublicKey(), "lamp", nil)
 	check.NoError(t, err)
 	check.NoError(t, d.Enter(r))
 	got, _, err := d.Open()
 	check.NoError(t, err)
-	if info, err := d.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || d.IsOwner() || !d.has(ownerFile) {
+	if info, err := d.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || d.IsOwner() || !d.has(formats.RosterOwner) {
 		t.Errorf("the member has roster %d; owner: %v; %v", got.Serial, d.IsOwner(), err)
 	}
 	if err := d.Enter(r); !errors.Is(err, fs.ErrExist) {
@@ -93,13 +94,13 @@ func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
 	owner := initialized(t)
 	_, err := joined(t, owner, "lamp").Change(noChange)
 	wantError(t, err, "only the owner")
-	copyFile(t, initialized(t).path(signingFile), owner.path(signingFile))
+	copyFile(t, initialized(t).path(formats.RosterSigningKey), owner.path(formats.RosterSigningKey))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "is not the key of this roster's owner")
-	check.NoError(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
+	check.NoError(t, os.WriteFile(owner.path(formats.RosterSigningKey), []byte("00ff\n"), 0o600))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "expected 64 hex digits")
-	check.NoError(t, os.Remove(owner.path(signingFile)))
+	check.NoError(t, os.Remove(owner.path(formats.RosterSigningKey)))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "is missing, and is needed to sign the roster")
 }
@@ -113,10 +114,10 @@ func TestOpenNeedsAListedKey(t *testing.T) {
 	_, _, err = lamp.Open()
 	wantError(t, err, "does not list this device")
 
-	copyFile(t, owner.path(certFile), owner.path(secretFile))
+	copyFile(t, owner.path(formats.RosterCert), owner.path(formats.RosterSecret))
 	_, _, err = owner.Open()
 	wantError(t, err, "has no secret key")
-	check.NoError(t, os.Remove(owner.path(secretFile)))
+	check.NoError(t, os.Remove(owner.path(formats.RosterSecret)))
 	if _, _, err = owner.Open(); err == nil || errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a lost key looks like a folder without a roster: %v", err)
 	}
@@ -124,10 +125,10 @@ func TestOpenNeedsAListedKey(t *testing.T) {
 
 func TestTheOwnerFileMayBeMissingButNotDamaged(t *testing.T) {
 	d := initialized(t)
-	check.NoError(t, os.WriteFile(d.path(ownerFile), []byte("00ff\n"), 0o600))
+	check.NoError(t, os.WriteFile(d.path(formats.RosterOwner), []byte("00ff\n"), 0o600))
 	_, err := d.Load()
 	wantError(t, err, "expected 64 hex digits")
-	check.NoError(t, os.Remove(d.path(ownerFile)))
+	check.NoError(t, os.Remove(d.path(formats.RosterOwner)))
 	_, err = d.Load()
 	check.NoError(t, err)
 }
@@ -141,7 +142,7 @@ func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
 	if keys, err := owner.unconfirmed(); err != nil || len(keys) != 1 || keys[0] != door {
 		t.Errorf("got %v, %v", keys, err)
 	}
-	check.NoError(t, os.WriteFile(owner.path(unconfirmedFile), []byte("damaged\n"), 0o600))
+	check.NoError(t, os.WriteFile(owner.path(formats.RosterUnconfirmed), []byte("damaged\n"), 0o600))
 	wantError(t, owner.Confirm(door), "delete that file")
 	_, err := owner.Admit(curve.Key{1}, "bell", nil)
 	wantError(t, err, "delete that file")
@@ -151,7 +152,7 @@ func TestWritersWaitForTheLock(t *testing.T) {
 	d := initialized(t)
 	r, err := d.Try(noChange)
 	check.NoError(t, err)
-	lock, err := disk.LockBeside(d.path(rosterFile))
+	lock, err := disk.LockBeside(d.path(formats.Roster))
 	check.NoError(t, err)
 	defer lock.Close()
 	synctest.Test(t, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -40,9 +41,9 @@ func (d Dir) successor(r *Roster, edit Edit) (*Roster, error) {
 
 // SigningKey returns the key that signs r, the directory's roster.
 func (d Dir) SigningKey(r *Roster) (ed25519.PrivateKey, error) {
-	seed, err := d.readKey(signingFile, textfile.OwnerReads)
+	seed, err := d.readKey(formats.RosterSigningKey, textfile.OwnerReads)
 	if errors.Is(err, fs.ErrNotExist) && d.PreparedKey() == r.Members[0].Key {
-		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", d.path(signingFile))
+		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", d.path(formats.RosterSigningKey))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("only the owner can change the roster: run this on the host of %q", r.Members[0].Name)
@@ -52,7 +53,7 @@ func (d Dir) SigningKey(r *Roster) (ed25519.PrivateKey, error) {
 	}
 	signing := ed25519.NewKeyFromSeed(seed)
 	if !r.Owner.Equal(signing.Public()) {
-		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", d.path(signingFile))
+		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", d.path(formats.RosterSigningKey))
 	}
 	return signing, nil
 }
@@ -134,7 +135,7 @@ func (d Dir) CheckInvitation(name string, roles []string) (replaces bool, err er
 		return false, err
 	}
 	// Rewriting a file detects a full or read-only disk.
-	return replaces, d.locked(ownerLockTimeout, func() error { return d.writeKey(ownerFile, r.Owner) })
+	return replaces, d.locked(ownerLockTimeout, func() error { return d.writeKey(formats.RosterOwner, r.Owner) })
 }
 
 // Admit calls Change with the edit of Invitee. The key is unconfirmed until Confirm is called.
@@ -157,7 +158,7 @@ func (d Dir) Confirm(key curve.Key) error {
 }
 
 func (d Dir) unconfirmed() ([]curve.Key, error) {
-	list, err := curve.LoadKeys(d.path(unconfirmedFile))
+	list, err := curve.LoadKeys(d.path(formats.RosterUnconfirmed))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, withAdvice(err, "delete that file")
 	}
@@ -179,11 +180,11 @@ func (d Dir) setUnconfirmed(key curve.Key, is bool) error {
 		keys = append(keys, key)
 	}
 	if len(keys) == 0 {
-		return d.remove(unconfirmedFile)
+		return d.remove(formats.RosterUnconfirmed)
 	}
 	var text []byte
 	for _, k := range keys {
 		text = append(text, k.String()+"\n"...)
 	}
-	return disk.SaveBytes(d.path(unconfirmedFile), 0o600, text)
+	return disk.SaveBytes(d.path(formats.RosterUnconfirmed), 0o600, text)
 }

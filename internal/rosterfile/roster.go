@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -26,10 +27,7 @@ const (
 	maxFormer  = 1000 // removed members; older names become available again
 )
 
-const (
-	magic   = "zyre-roster"
-	version = "1"
-)
+const version = "1"
 
 // Content is what the owner signs.
 type Content struct {
@@ -80,7 +78,7 @@ func (r *Roster) Undoes(older *Roster) (back, gone []string) {
 func (c *Content) body() []byte {
 	const usualLine = 80
 	text := make([]byte, 0, usualLine*(len(c.Members)+len(c.Former)+4)+len(c.Rules))
-	text = fmt.Appendf(text, "%s %s\nowner %x\nserial %d\n", magic, version, []byte(c.Owner), c.Serial)
+	text = fmt.Appendf(text, "%s %s\nowner %x\nserial %d\n", formats.RosterMagic, version, []byte(c.Owner), c.Serial)
 	for _, m := range c.Members {
 		text = appendMemberLine(text, "member ", m)
 	}
@@ -155,7 +153,7 @@ func Parse(data []byte) (*Roster, error) {
 	}
 	first, rest, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	switch words := strings.Fields(first); {
-	case len(words) != 2 || words[0] != magic:
+	case len(words) != 2 || words[0] != formats.RosterMagic:
 		return nil, errors.New("it is not a roster")
 	case words[1] != version:
 		return nil, errtext.New(fmt.Sprintf("it has version %.10q, and this program reads version %s: update the program", words[1], version), disk.ErrNewer)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
@@ -21,7 +22,7 @@ import (
 // an earlier passphrase lets nobody back in. The methods in this file must not be called concurrently.
 
 // LinkFile is the file in Chat.Dir that has the token of the link for guests.
-const LinkFile = "web-token"
+const LinkFile = formats.ChatLink
 
 // RememberPassphrase records that later starts use the passphrase of this chat. If they have used another one until
 // now, the links of all meshes that differ only in their passphrase end. It must be called before a page is served.

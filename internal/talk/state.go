@@ -19,6 +19,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
@@ -34,7 +35,7 @@ const stateVersion = 1
 const (
 	identityFile = meshdir.IdentityFile
 	profileFile  = meshdir.ProfileFile
-	boxFile      = "letters.db"
+	boxFile      = formats.DefaultBox
 )
 
 // An InUseError means that another chat has locked the state directory.

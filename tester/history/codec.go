@@ -6,10 +6,12 @@ import (
 	"fmt"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
+
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 const (
-	format  = "zyre history"
+	format  = formats.TraceMagic
 	version = 1
 
 	// maxRecord is the largest encoded record. It distinguishes a damaged file from one

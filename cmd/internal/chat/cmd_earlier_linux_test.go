@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -33,7 +34,7 @@ func TestTheTerminalShowsTheEarlierHistoryAndAScriptDoesNot(t *testing.T) {
 	secret := "--secret-file=" + clitest.WriteFile(t, "secret", passphrase)
 	clitest.Execute(t, "alarm 4471\n", d.args("--state", state)...)
 	levels := `{"CHAT":"all"}` + "\n"
-	check.NoError(t, os.WriteFile(filepath.Join(state, "open", levelsFile), []byte(levels), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(state, "open", formats.ChatLevels), []byte(levels), 0o600))
 	_, stdout, stderr := clitest.Execute(t, "/search alarm\nthe present\n", d.args("--state", state, secret)...)
 	check.Equal(t, "a script finds it", strings.Contains(stdout+stderr, "4471"), false)
 
@@ -45,7 +46,7 @@ func TestTheTerminalShowsTheEarlierHistoryAndAScriptDoesNot(t *testing.T) {
 		ann.want("(earlier)")
 		ann.interrupt()
 	}
-	clitest.WantFile(t, filepath.Join(check.Must(ReadLastRun(state)).Dir, levelsFile), levels)
+	clitest.WantFile(t, filepath.Join(check.Must(ReadLastRun(state)).Dir, formats.ChatLevels), levels)
 
 	d.key("--open", "--no-history", secret) // the export must not repeat this flag
 	code, output := d.export(state)

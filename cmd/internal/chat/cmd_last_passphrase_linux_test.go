@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -102,7 +103,7 @@ func TestAScriptUsesThePassphraseFileOfTheLastChat(t *testing.T) {
 
 	check.NoError(t, os.Remove(secret))
 	wantResult(t, cli.ExitUsage, "cannot start your last chat, which was encrypted", d.args()...)
-	check.NoError(t, os.Remove(filepath.Join(string(d.store), lastRunFile)))
+	check.NoError(t, os.Remove(filepath.Join(string(d.store), formats.ChatLastRun)))
 	check.Equal(t, "the key once that chat is forgotten", d.key(), "")
 }
 

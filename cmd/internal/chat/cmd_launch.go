@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -171,7 +172,7 @@ func (s *settings) reuseFlags(cmd *cobra.Command, flags []string) error {
 	}
 	if err != nil {
 		return fmt.Errorf("cannot start your last chat, which was encrypted: %w; %s; to forget that chat's options, remove %s",
-			err, meshAdvice, filepath.Join(cli.DefaultChatState(), lastRunFile))
+			err, meshAdvice, filepath.Join(cli.DefaultChatState(), formats.ChatLastRun))
 	}
 	cmd.PrintErrln("zyre: using the options of your last chat, which was encrypted:", console.Escape(strings.Join(flags, " ")))
 	return s.check(cmd)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -106,7 +106,7 @@ func (s *settings) warnOfUnusedPassphrase(cmd *cobra.Command, source string) {
 
 // hasOwnSecurity reports whether the recorded chat was encrypted by the user's options, not from the window.
 func (r LastRun) hasOwnSecurity() bool {
-	return r.IsEncrypted && filepath.Base(r.value(secretFlag)) != secrets.ChatPassphrase
+	return r.IsEncrypted && filepath.Base(r.value(secretFlag)) != formats.ChatPassphrase
 }
 
 // isLike reports whether the recorded chat has the same state directory and cluster as this one.

@@ -13,13 +13,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 const (
-	// receiptsName is the file in the inbox that lists the received attachments. No peer can send a file of that
-	// name, because it begins with a dot.
-	receiptsName = ".chat-received"
 	// maxReceipts is how many attachments an inbox remembers. The file is compacted at twice that length.
 	maxReceipts = 50_000
 	// partLifetime is how long an inbox keeps an incomplete file that nobody resumes.
@@ -40,7 +38,7 @@ type receipts struct {
 }
 
 func openReceipts(inbox string) (*receipts, error) {
-	r := &receipts{path: filepath.Join(inbox, receiptsName)}
+	r := &receipts{path: filepath.Join(inbox, formats.ChatReceipts)}
 	text, err := disk.ReadFile(r.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

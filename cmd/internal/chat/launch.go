@@ -9,13 +9,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// lastRunFile contains a LastRun. It is in the default state directory.
-const lastRunFile = "last-run.json"
 
 // A LastRun describes the chat that the user started last, for the menu entry.
 type LastRun struct {
@@ -31,7 +29,7 @@ type LastRun struct {
 
 // ReadLastRun returns the zero value if no chat has run in root.
 func ReadLastRun(root string) (last LastRun, err error) {
-	if last, err = jsonfile.Read[LastRun](root, lastRunFile, 0, nil); err != nil || last.Dir != "" || last.IsEncrypted {
+	if last, err = jsonfile.Read[LastRun](root, formats.ChatLastRun, 0, nil); err != nil || last.Dir != "" || last.IsEncrypted {
 		return last.relocated(root), err
 	}
 	if dirs := talk.MeshDirs(root); len(dirs) > 0 && filepath.Base(dirs[0]) != talk.OpenMeshDir {
@@ -66,7 +64,7 @@ func (item LoginItem) isPrivate() bool {
 // Save replaces the record in root.
 func (r LastRun) Save(root string) error {
 	r.Root = cli.Absolute(root)
-	return jsonfile.Write(root, lastRunFile, 0, r)
+	return jsonfile.Write(root, formats.ChatLastRun, 0, r)
 }
 
 // Autostart starts a chat at login. Each state directory has one login item.

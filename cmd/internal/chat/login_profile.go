@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -15,9 +16,6 @@ import (
 // The user can change the chat's name and rooms, so the login item must not set them at every login. Its
 // --name and --group therefore apply only to a state that has none. For an existing state, --autostart on
 // leaves a loginProfile, which the next start applies once.
-
-// loginProfileFile contains a loginProfile. It is in the state directory.
-const loginProfileFile = "login-profile.json"
 
 type loginProfile struct {
 	Mesh  []string `json:"mesh"` // see Autostart.Mesh
@@ -28,9 +26,9 @@ type loginProfile struct {
 // setProfile sets the name and rooms of the chat's next start. Empty values leave the stored ones.
 func (a Autostart) setProfile(name string, rooms []string) error {
 	if name != "" || len(rooms) > 0 {
-		return jsonfile.Write(a.State, loginProfileFile, 0, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
+		return jsonfile.Write(a.State, formats.ChatLogin, 0, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
 	}
-	if err := os.Remove(filepath.Join(a.State, loginProfileFile)); !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(filepath.Join(a.State, formats.ChatLogin)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -49,7 +47,7 @@ func (a Autostart) yieldToProfile(cfg *zyre.Config, opt *talk.Options) {
 // applyProfile applies what setProfile has left for this mesh, unless cfg overrides it. It reports whether
 // there was anything. After an error, the chat keeps its stored name and rooms.
 func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) (bool, error) {
-	p, err := jsonfile.Read[loginProfile](a.State, loginProfileFile, 0, nil)
+	p, err := jsonfile.Read[loginProfile](a.State, formats.ChatLogin, 0, nil)
 	isEmpty := p.Name == "" && len(p.Rooms) == 0
 	if isEmpty || !slices.Equal(p.Mesh, a.Mesh) {
 		return false, err

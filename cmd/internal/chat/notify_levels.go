@@ -4,27 +4,25 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
-
-// levelsFile is a JSON object that maps rooms to their notification levels.
-const levelsFile = "notify.json"
 
 // loadLevels reads the levels. After a change of passphrase, those of the previous chat replace them.
 func (c *Session) loadLevels() error {
 	levels := map[string]talk.NotifyLevel{}
 	defer c.levels.Store(&levels)
-	own, err := jsonfile.Read[map[string]talk.NotifyLevel](c.talk.Dir(), levelsFile, 0, nil)
+	own, err := jsonfile.Read[map[string]talk.NotifyLevel](c.talk.Dir(), formats.ChatLevels, 0, nil)
 	if err != nil {
 		return err
 	}
 	maps.Copy(levels, own)
 	origin, _ := c.talk.Origin()
-	inherited, err := jsonfile.Read[map[string]talk.NotifyLevel](origin, levelsFile, 0, nil)
+	inherited, err := jsonfile.Read[map[string]talk.NotifyLevel](origin, formats.ChatLevels, 0, nil)
 	if len(inherited) > 0 {
 		maps.Copy(levels, inherited)
-		err = jsonfile.Write(c.talk.Dir(), levelsFile, 0, levels)
+		err = jsonfile.Write(c.talk.Dir(), formats.ChatLevels, 0, levels)
 	}
 	if err != nil {
 		c.opt.Notices = append(c.opt.Notices, "Check your notification settings, which may not have come along: "+err.Error()+".")
@@ -59,7 +57,7 @@ func (w *controls) SetNotifyLevel(room string, level talk.NotifyLevel) error {
 		maps.Copy(levels, w.NotifyLevels())
 		maps.DeleteFunc(levels, func(name string, _ talk.NotifyLevel) bool { return !c.hasRoom(name) })
 		levels[room] = level
-		if err := jsonfile.Write(c.talk.Dir(), levelsFile, 0, levels); err != nil {
+		if err := jsonfile.Write(c.talk.Dir(), formats.ChatLevels, 0, levels); err != nil {
 			return err
 		}
 		c.levels.Store(&levels)

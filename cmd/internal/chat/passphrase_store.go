@@ -13,8 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -26,9 +26,9 @@ const maxPassphraseList = 1 << 20
 // way back to its mesh.
 type passphraseStore string
 
-func (p passphraseStore) path() string { return filepath.Join(string(p), secrets.ChatPassphrase) }
+func (p passphraseStore) path() string { return filepath.Join(string(p), formats.ChatPassphrase) }
 
-func (p passphraseStore) listPath() string { return filepath.Join(string(p), secrets.ChatPassphrases) }
+func (p passphraseStore) listPath() string { return filepath.Join(string(p), formats.ChatPassphrases) }
 
 // isUsed reports whether the window may have saved a passphrase. That includes a state directory that exists,
 // but cannot be searched.

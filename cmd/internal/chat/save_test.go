@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
@@ -78,7 +79,7 @@ func TestSavingNeitherOverwritesNorFollowsLinks(t *testing.T) {
 func TestTheInboxLimitCountsFilesBeingWritten(t *testing.T) {
 	c, _ := newTestSession(t)
 	dir := t.TempDir()
-	writeFiles(t, dir, "a/12345678", receiptsName, ".zyre-idle", ".zyre-active")
+	writeFiles(t, dir, "a/12345678", formats.ChatReceipts, ".zyre-idle", ".zyre-active")
 	s := newSaver(c.talk, dir)
 	s.maxBytes = 100
 	release, err := s.claim(t.Context(), ".zyre-active", 50)
@@ -112,7 +113,7 @@ func TestReceiptsAreCompactedAndSurviveARestart(t *testing.T) {
 	for i := range 2*maxReceipts - 2 {
 		fmt.Fprint(&old, "\n", i)
 	}
-	check.NoError(t, os.WriteFile(filepath.Join(dir, receiptsName), []byte(old.String()), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, formats.ChatReceipts), []byte(old.String()), 0o600))
 	for _, step := range []struct{ add, kept, forgotten string }{{"a", "0", "b"}, {"b", "50000", "49999"}, {"c", "b", "0"}} {
 		r, err := openReceipts(dir)
 		check.NoError(t, err)
@@ -151,7 +152,7 @@ func TestOnlyStalePartsAreRemoved(t *testing.T) {
 func TestZerosInTheReceiptsAreReportedOnce(t *testing.T) {
 	dir := t.TempDir()
 	const damaged = "a\n\x00\x00b\n"
-	path := filepath.Join(dir, receiptsName)
+	path := filepath.Join(dir, formats.ChatReceipts)
 	check.NoError(t, os.WriteFile(path, []byte(damaged), 0o600))
 	for _, isFirst := range []bool{true, false} {
 		r := check.Must(openReceipts(dir))

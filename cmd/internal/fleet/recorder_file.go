@@ -17,11 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 const (
 	// headID identifies the first row of a recorder's file. The number is the version of the format.
-	headID = "#zyre-inventory-1"
+	headID = formats.FleetMagic + "1"
 	// filesSuffix follows the key in the ID of the row with a member's files. They have their own row
 	// because they are large, and change less often than its connection.
 	filesSuffix = "/files"

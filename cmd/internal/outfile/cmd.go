@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // Check returns an error if writing an output to path would replace a store, or take the place of one of its
@@ -24,7 +25,7 @@ func Check(cmd *cobra.Command, path string, own Kind) error {
 		return fmt.Errorf("cannot check whether the output would replace stored data: %w", disk.Explain(path, err))
 	}
 	if kind == Other && isGivenSecret(cmd, path) {
-		kind = secret
+		kind = formats.Secret
 	}
 	if kind == Other || kind == own {
 		return nil

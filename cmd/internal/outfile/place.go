@@ -10,43 +10,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // sideSuffixes turn the name of a store into those of its side files.
-var sideSuffixes = []string{
-	"-wal", "-shm", "-journal", "-spool", "-rotate", "-page.token", ".lock", ".post.lock", ".id", ".error", ".new",
-	".damaged", ".damaged-latest", ".recovering", "_secret",
-}
+var sideSuffixes = slices.Concat(formats.SideSuffixes, []string{
+	formats.TokenSuffix, ".lock", ".post.lock", ".error", disk.AsideSuffix, disk.AsideSuffix + "-latest", "_secret",
+})
 
-// A place is a set of patterns for slash-separated paths in lower case, relative to a directory.
-type place struct {
-	patterns []string
-	// isIn reports whether the patterns apply to a directory. If it is nil, they apply to all.
-	isIn func(dir string) bool
-	kind Kind
-}
-
-// maxDepth is the number of elements in the longest pattern.
+// maxDepth is the number of elements in the longest of formats.Format.Paths.
 const maxDepth = 3
-
-var places = []place{
-	{[]string{".filemq/*", ".filemq/*/*", ".senders", ".chat-received", ".zyre-results"}, nil, fileState},
-	{[]string{".publications-[0-9]", ".results-[0-9]"}, nil, rolloutData},
-	{[]string{"zyre/publications-[0-9].json", "zyre/rollouts-[0-9]/*", "zyre/rollout-locks/*"}, nil, rolloutData},
-	{[]string{"zyre/digests-[0-9]/*"}, nil, fileState},
-	{[]string{"zyre/snapshots/*.writes-[0-9]"}, nil, testerState},
-	{[]string{"zyre/chat/last-run.json", "zyre/chat/login-profile.json", "autostart/zyre-chat-*", "launchagents/zyre-chat-*"}, nil, chatState},
-	{[]string{secrets.ChatPassphrase, secrets.ChatPassphrases, "*-page.token"}, nil, secret},
-	{[]string{"roster", "owner", "key", "key_secret", "signing.key", "unconfirmed", ".invitations", ".addresses"}, isRosterDir, rosterState},
-	{[]string{
-		"identity", "profile.json", "mesh.json", "window.json", "notify.json", "history.jsonl", "web-token", "letters.db",
-		"files/*", "archive/*", "archive/files/*",
-	}, isChatDir, chatState},
-}
-
-func isRosterDir(dir string) bool { return isSecretDirWith(dir, "key_secret") }
-
-func isChatDir(dir string) bool { return isSecretDirWith(dir, "identity") }
 
 // isSecretDirWith reports whether dir is a roster directory or a chat's state, and contains name.
 func isSecretDirWith(dir, name string) bool {
@@ -64,7 +37,7 @@ func kindOf(name string) (Kind, error) {
 	}
 	target := resolve(name)
 	if isRegular(target) && (disk.Exists(target+"-wal") || disk.Exists(target+"-spool")) {
-		return database, nil // Its header is damaged or not yet written.
+		return formats.Database, nil // Its header is damaged or not yet written.
 	}
 	// A store may be a link, so both ends count.
 	return cmp.Or(kindOfPlace(name), kindOfPlace(target), kindOfSideFile(name), kindOfSideFile(target)), nil
@@ -84,9 +57,9 @@ func kindOfPlace(name string) Kind {
 			ok, _ := path.Match(pattern, relative) // the patterns are valid
 			return ok
 		}
-		for _, p := range places {
-			if slices.ContainsFunc(p.patterns, matches) && (p.isIn == nil || p.isIn(dir)) {
-				return p.kind
+		for _, f := range formats.All() {
+			if slices.ContainsFunc(f.Paths, matches) && (f.Beside == "" || isSecretDirWith(dir, f.Beside)) {
+				return Kind(f.Kind)
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
@@ -18,9 +19,9 @@ import (
 // overwrite them, because their names begin with a dot.
 const (
 	// JournalName stores the results of the command.
-	JournalName = ".results-1"
+	JournalName = formats.Results
 	// RecordsName stores the publications that were accepted.
-	RecordsName = ".publications-1"
+	RecordsName = formats.Publications
 )
 
 // restore opens the files of the receiver, and restores the engine from them.

@@ -11,12 +11,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 )
 
 // LedgerName is the file, in the user's configuration directory, that stores the publication
 // counter. The number is the version of the format.
-const LedgerName = "publications-1.json"
+const LedgerName = formats.RolloutLedger
 
 const (
 	// ledgerTimeout is how long a publisher waits for others to release the ledger.

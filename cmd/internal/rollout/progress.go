@@ -15,17 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
-const (
-	// progressDir is next to the ledger, and contains a engine.Progress for each roll-out. The number
-	// is the version of the format.
-	progressDir = "rollouts-1"
-	// locksDir is next to it, and contains a lock file for each roll-out with batches.
-	locksDir = "rollout-locks"
-	// maxProgressFiles limits the files in each directory. The oldest are removed.
-	maxProgressFiles = 256
-)
+// maxProgressFiles limits the files in each directory. The oldest are removed.
+const maxProgressFiles = 256
 
 // progressFile stores the progress of the current files. The zero value stores nothing.
 type progressFile struct {
@@ -84,17 +78,17 @@ func (t *Tracker) setFiles(files []engine.File) {
 	if dir, err := configDir(t.publisher.Dir); err != nil {
 		t.cannotStore(err)
 	} else if t.plan.Stay || t.plan.Batch > 0 {
-		path := filepath.Join(dir, progressDir, t.plan.progressName(files))
+		path := filepath.Join(dir, formats.RolloutsDir, t.plan.progressName(files))
 		needsLock := t.plan.Batch > 0 && len(files) > 0
-		if needsLock && makeRoom(filepath.Join(dir, locksDir)) == nil { // saveProgress reports an unusable disk
-			t.stored.err = t.lockRollOut(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)), path)
+		if needsLock && makeRoom(filepath.Join(dir, formats.RolloutLocks)) == nil { // saveProgress reports an unusable disk
+			t.stored.err = t.lockRollOut(filepath.Join(dir, formats.RolloutLocks, t.plan.tag(files, t.plan.Expect)), path)
 		}
 		if t.stored.err != nil {
 			return
 		}
 		t.stored.path = path
 		if t.plan.Stay && t.plan.Batch > 0 && len(files) > 0 {
-			t.stored.batchPath = filepath.Join(dir, progressDir, t.plan.batchName(files))
+			t.stored.batchPath = filepath.Join(dir, formats.RolloutsDir, t.plan.batchName(files))
 		}
 	}
 	progress := t.loadProgress(t.stored.path)

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // The header of a letter box is read directly, so that programs that send files need not link SQLite.
 const (
-	sqliteMagic = "SQLite format 3\x00"
 	// boxID is the application_id that package boxfile sets. It is at idOffset in the header.
 	boxID    = "ZLTR"
 	idOffset = 68
@@ -66,5 +66,5 @@ func applicationID(path string, offset int64) (id string, ok bool) {
 	if _, err := f.ReadAt(header[:], offset); err != nil {
 		return "", false
 	}
-	return string(header[idOffset:]), string(header[:len(sqliteMagic)]) == sqliteMagic
+	return string(header[idOffset:]), string(header[:len(formats.SQLiteMagic)]) == formats.SQLiteMagic
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // This file lists everything secret that the program stores or is given. Add any new secret here.
@@ -36,22 +37,16 @@ var sources = []source{
 	{flag: "tlskey", variable: "NATS_KEY"},
 }
 
-// The files in the directory of --state in which the chat's window saves passphrases.
-const (
-	ChatPassphrase  = "window.secret"     // the current one
-	ChatPassphrases = "window-all.secret" // all that were chosen
-)
-
 // The names of the files in which the program stores secrets. A * stands for any text.
 var (
-	boxNames    = []string{"letters.db*", "publish-*.db*"}
+	boxNames    = []string{formats.DefaultBox + "*", "publish-*.db*"}
 	configNames = append([]string{"publish.key"}, boxNames...) // in Locations.Config
 	keyNames    = []string{"*_secret", "publish.key"}          // certificates with a secret key
-	rosterNames = []string{"signing.key"}                      // in addition to the certificate
-	chatNames   = []string{chatIdentity, "history.jsonl", "web-token", "window.json"}
+	rosterNames = []string{formats.RosterSigningKey}           // in addition to the certificate
+	chatNames   = []string{formats.ChatIdentity, formats.ChatHistory, formats.ChatLink, formats.ChatWindow}
 	// passphraseNames include temporary files and damaged copies.
-	passphraseNames = []string{ChatPassphrase + "*", ChatPassphrases + "*"}
-	tokenNames      = []string{"*-page.token"} // of the log's page
+	passphraseNames = []string{formats.ChatPassphrase + "*", formats.ChatPassphrases + "*"}
+	tokenNames      = []string{"*" + formats.TokenSuffix} // of the log's page
 	// customaryNames are those that the manual and the NATS tools suggest for files that users name.
 	customaryNames = []string{"*.secret", "*.creds", "*.nk"}
 )

@@ -12,13 +12,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 )
 
 const (
-	// chatIdentity is the file from which a chat derives its keys.
-	chatIdentity = "identity"
 	// maxCert limits how much of a file is read to check whether it is a key, in bytes.
 	maxCert = 1 << 20
 	// The size of a file with a generated passphrase, in bytes. The largest is in UTF-16, with a blank line.
@@ -108,15 +107,15 @@ func isSecretCert(path string, info fs.FileInfo) bool {
 // such a directory, so the directory of --state is not secret as a whole.
 func isChatState(dir string) bool {
 	prefix := dir + string(filepath.Separator) // Join would remove a ".."
-	identity, err := os.Stat(prefix + chatIdentity)
+	identity, err := os.Stat(prefix + formats.ChatIdentity)
 	if err != nil || !identity.Mode().IsRegular() {
 		return false
 	}
-	if disk.Exists(prefix + chatIdentity + ".lock") {
+	if disk.Exists(prefix + formats.ChatIdentity + ".lock") {
 		return true
 	}
 	// A backup may lack the lock. Other programs use these two names too.
-	return disk.Exists(prefix+"profile.json") && containsSeed(prefix+chatIdentity)
+	return disk.Exists(prefix+formats.ChatProfile) && containsSeed(prefix+formats.ChatIdentity)
 }
 
 // chatState returns the directories that chats have created in the directory of --state, and their

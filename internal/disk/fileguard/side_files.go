@@ -6,15 +6,10 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
-
-// sideSuffixes turn the name of a log, box, map or voter's file into those of the files that its program trusts.
-var sideSuffixes = []string{"-wal", "-shm", "-journal", "-spool", "-rotate", ".id", ".new", ".recovering"}
-
-// tokenSuffix ends the name of the token of a log's page. A collector also trusts one that is older than its log.
-const tokenSuffix = "-page.token"
 
 // CheckSideFile returns a final error if giving name the content next would change a side file of a store that the
 // user keeps in the directory. A planted write-ahead log would replace the content of its database. The inbox of
@@ -33,10 +28,11 @@ func (s *Receipts) CheckSideFile(ctx context.Context, name string, next engine.S
 // storeOf describes the store that has name, or one of its parents, as a side file, or "".
 func (s *Receipts) storeOf(name string) string {
 	for end := len(name); end > 0; end = strings.LastIndexByte(name[:end], '/') {
-		if strings.EqualFold(name[max(end-len(tokenSuffix), 0):end], tokenSuffix) {
+		// A collector also trusts a token that is older than its log.
+		if strings.EqualFold(name[max(end-len(formats.TokenSuffix), 0):end], formats.TokenSuffix) {
 			return "the page of a log"
 		}
-		for _, suffix := range sideSuffixes {
+		for _, suffix := range formats.SideSuffixes {
 			cut := end - len(suffix)
 			if cut > 0 && strings.EqualFold(name[cut:end], suffix) && s.isUsersStore(name[:cut]) {
 				return "the program that uses " + name[:cut]

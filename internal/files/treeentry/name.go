@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 // Refusal is the result of a link or a hidden name at a receiver that does not accept them.
@@ -15,8 +17,8 @@ func IsHidden(name string) bool {
 	return strings.HasPrefix(name, ".") || strings.Contains(name, "/.") || strings.HasSuffix(name, ".ln")
 }
 
-// stateNames are the names under which inboxes and mirrors keep their state, without the leading dot.
-var stateNames = []string{"filemq", "senders", "results-1", "publications-1", "chat-received"}
+// stateNames are the names under which inboxes and mirrors keep their state.
+var stateNames = []string{formats.StoreDir, formats.Senders, formats.Results, formats.Publications, formats.ChatReceipts}
 
 // IsState reports whether a segment of a slash-separated name is one under which an inbox or a mirror keeps
 // its state, on any file system. That includes their temporary and damaged copies, which have an extension.
@@ -24,7 +26,7 @@ func IsState(name string) bool {
 	for segment := range strings.SplitSeq(Visible(name), "/") {
 		rest, isDotted := strings.CutPrefix(segment, ".")
 		stem, _, _ := strings.Cut(rest, ".")
-		isStem := func(state string) bool { return strings.EqualFold(strings.TrimRight(stem, " "), state) }
+		isStem := func(state string) bool { return strings.EqualFold(strings.TrimRight(stem, " "), state[1:]) }
 		if isDotted && slices.ContainsFunc(stateNames, isStem) {
 			return true
 		}

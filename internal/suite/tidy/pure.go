@@ -19,6 +19,7 @@ var pure = map[string][]string{
 	"gossip":                      nil,
 	"internal/bridge/mark":        nil,
 	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
+	"internal/disk/formats":       nil,
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/framing":            nil,

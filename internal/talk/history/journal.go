@@ -13,11 +13,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // JournalFile is the name of the history file in the state directory.
-const JournalFile = "history.jsonl"
+const JournalFile = formats.ChatHistory
 
 // journalVersion is the version of the history file.
 const journalVersion = 1

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -68,7 +69,7 @@ func (h *home) downgrade(name, met string) {
 	}
 	text := `{"version":1,"known":[` + strings.Join(contacts, ",") + `]}`
 	check.NoError(h.t, os.WriteFile(filepath.Join(h.root(), name, ProfileFile), []byte(text), 0o600))
-	check.NoError(h.t, os.Remove(filepath.Join(h.root(), name, recordFile)))
+	check.NoError(h.t, os.Remove(filepath.Join(h.root(), name, formats.ChatMesh)))
 }
 
 func TestEachMeshHasItsOwnDirectory(t *testing.T) {

@@ -12,17 +12,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
 	// ProfileFile is in every subdirectory in which a chat has run.
-	ProfileFile = "profile.json"
+	ProfileFile = formats.ChatProfile
 	// IdentityFile is written once, when a chat first runs in a subdirectory.
-	IdentityFile = "identity"
-	// recordFile contains a record. A directory of release 0.5.0 or earlier has none.
-	recordFile    = "mesh.json"
+	IdentityFile  = formats.ChatIdentity
 	recordVersion = 1
 )
 
@@ -107,7 +106,7 @@ func read(path string) *Dir {
 }
 
 func readRecord(path string) (r record) {
-	text, _ := disk.ReadFile(filepath.Join(path, recordFile))
+	text, _ := disk.ReadFile(filepath.Join(path, formats.ChatMesh))
 	if json.Unmarshal(text, &r) != nil || r.Version > recordVersion {
 		return record{}
 	}
@@ -143,7 +142,7 @@ func Used(root string) (paths []string) {
 // Load reads the record again, now that the directory is locked. After an error that matches disk.ErrDamaged,
 // Claim replaces the record. After any other, the directory must not be used.
 func (d *Dir) Load() (err error) {
-	d.record, err = jsonfile.Read(d.Path, recordFile, recordVersion, func(r record) bool { return r.Version > 0 })
+	d.record, err = jsonfile.Read(d.Path, formats.ChatMesh, recordVersion, func(r record) bool { return r.Version > 0 })
 	return err
 }
 
@@ -212,7 +211,7 @@ func (d *Dir) write(r record) error {
 	if reflect.DeepEqual(r, d.record) {
 		return nil
 	}
-	err := jsonfile.Write(d.Path, recordFile, recordVersion, r)
+	err := jsonfile.Write(d.Path, formats.ChatMesh, recordVersion, r)
 	if err == nil {
 		d.record = r
 	}

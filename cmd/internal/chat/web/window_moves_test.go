@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -46,7 +47,7 @@ func TestTheHintStateOfRelease090Opens(t *testing.T) {
 	dir := t.TempDir()
 	left := `"left":"` + time.Now().Add(-time.Hour).Format(time.RFC3339Nano) + `"}`
 	text := `{"version":1,"port":7,"dismissed":{"nodes":["0102030405060708090A0B0C0D0E0F10"],` + left + `,"announced":{` + left + `}`
-	check.NoError(t, os.WriteFile(filepath.Join(dir, windowFile), []byte(text), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, formats.ChatWindow), []byte(text), 0o600))
 	st := check.Must(readWindowState(dir))
 	check.Equal(t, "port", st.Port, 7)
 	check.Equal(t, "pauses that are over", []bool{st.Dismissed.isOver(), st.Announced.isOver(), st.Printed.isOver()}, []bool{false, false, true})

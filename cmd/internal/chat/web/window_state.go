@@ -8,19 +8,19 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 const (
-	windowFile    = "window.json"
 	windowVersion = 1
 	reopenPath    = "/api/reopen"
 	// maxCode limits the response to a request for a new code, in bytes.
 	maxCode = 128
 )
 
-// windowState is the content of windowFile.
+// windowState is the content of formats.ChatWindow.
 type windowState struct {
 	Version   int    `json:"version"`
 	Port      int    `json:"port"`
@@ -50,7 +50,7 @@ func (st windowState) following(chat *talk.Chat) windowState {
 }
 
 func readWindowState(dir string) (windowState, error) {
-	return jsonfile.Read[windowState](dir, windowFile, windowVersion, nil)
+	return jsonfile.Read[windowState](dir, formats.ChatWindow, windowVersion, nil)
 }
 
 // store changes the state, and saves it if it differs. A failure only causes a notice.
@@ -63,7 +63,7 @@ func (w *Window) store(change func(*windowState)) {
 		return
 	}
 	w.stored.Version = windowVersion
-	if err := jsonfile.Write(w.server.chat.Dir(), windowFile, windowVersion, w.stored); err != nil {
+	if err := jsonfile.Write(w.server.chat.Dir(), formats.ChatWindow, windowVersion, w.stored); err != nil {
 		w.server.notice("Cannot save the window's settings, so zyre chat --open might not find this chat: %v.", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
@@ -235,7 +236,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 	other, _ := startWindow(t, s)
 	check.Equal(t, "uses another port if the last one is taken", other.server.Port() != again.server.Port(), true)
 
-	os.WriteFile(filepath.Join(chat.Dir(), windowFile), []byte(`{"version":2}`), 0o600)
+	os.WriteFile(filepath.Join(chat.Dir(), formats.ChatWindow), []byte(`{"version":2}`), 0o600)
 	fails("use a newer go-zyre")
 }
 

@@ -16,12 +16,12 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 const (
 	maxScannedFiles = 10 * maxSnapshotFiles // in a directory that has a writeLog
 	maxListedPaths  = 5                     // in a message
-	writeLogSuffix  = ".writes-1"           // includes the version of the format
 )
 
 // configExtensions identifies configuration files.
@@ -62,7 +62,7 @@ func openWriteLog(dir string) (*writeLog, error) {
 		return nil, err
 	}
 	log := &writeLog{Written: stamps{}}
-	path := filepath.Join(snapshots, fmt.Sprintf("%.8x%s", sha256.Sum256([]byte(absolute)), writeLogSuffix))
+	path := filepath.Join(snapshots, fmt.Sprintf("%.8x%s", sha256.Sum256([]byte(absolute)), formats.WriteLogSuffix))
 	if file, err := os.Open(path); err == nil {
 		defer file.Close()
 		if gob.NewDecoder(file).Decode(log) != nil {
@@ -88,7 +88,7 @@ func openWriteLog(dir string) (*writeLog, error) {
 }
 
 func (w *writeLog) save() error {
-	defer prune(filepath.Dir(w.path), "*"+writeLogSuffix, maxSnapshots)
+	defer prune(filepath.Dir(w.path), "*"+formats.WriteLogSuffix, maxSnapshots)
 	return disk.Save(w.path, 0o600, func(file io.Writer) error { return gob.NewEncoder(file).Encode(w) })
 }
 

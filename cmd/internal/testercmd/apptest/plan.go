@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 )
 
 const (
-	planMagic         = "zyre-plan"
 	firstPlanVersion  = 1
 	injectPlanVersion = 2 // adds injectOff, and the faults reset, restart and power
 	planVersion       = 3 // adds the workload's host
@@ -85,7 +85,7 @@ func (p *Plan) version() int {
 func (p *Plan) String() string {
 	const row = "%-9s %-9s %s\n"
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %d\nhosts %d\nduration %s\n", planMagic, p.version(), p.Hosts, shortDuration(p.Duration))
+	fmt.Fprintf(&b, "%s %d\nhosts %d\nduration %s\n", formats.PlanMagic, p.version(), p.Hosts, shortDuration(p.Duration))
 	if p.IgnoreInject {
 		fmt.Fprintln(&b, injectOff, "# this plan includes the faults that the workload injected")
 	}

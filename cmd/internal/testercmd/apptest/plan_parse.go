@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -96,7 +97,7 @@ func (p *planParser) parseLine(line string) error {
 	switch {
 	case len(words) == 0:
 		return nil
-	case slices.Contains([]string{planMagic, "hosts", "duration", "inject"}, words[0]):
+	case slices.Contains([]string{formats.PlanMagic, "hosts", "duration", "inject"}, words[0]):
 		return p.parseSetting(words[0], strings.Join(words[1:], " "))
 	case len(p.Faults) == maxPlanFaults:
 		return fmt.Errorf("the plan has more than %d faults", maxPlanFaults)
@@ -114,7 +115,7 @@ func (p *planParser) parseSetting(name, value string) error {
 	}
 	p.settings = append(p.settings, name)
 	switch name {
-	case planMagic:
+	case formats.PlanMagic:
 		if _, err := parseNumber("version", value, "", firstPlanVersion, planVersion); err != nil {
 			return fmt.Errorf("unsupported plan version %q: this release reads versions up to %d; upgrade zyre", value, planVersion)
 		}

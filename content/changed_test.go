@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -35,7 +36,7 @@ func (s *station) send(to *station, name, text string, kind content.Kind) conten
 func (s *station) refuses(name string, deletion bool) {
 	s.t.Helper()
 	ev := s.until(content.Failed, name)
-	if !strings.Contains(ev.Reason, "was changed here") || ev.File.Deleted != deletion {
+	if !strings.Contains(ev.Reason, "was changed here") || !errors.Is(ev.Err, fileguard.ErrChanged) || ev.File.Deleted != deletion {
 		s.t.Errorf("%+v", ev)
 	}
 }

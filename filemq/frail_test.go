@@ -125,7 +125,7 @@ func TestInboxThatFails(t *testing.T) {
 			s, _ := serve(t, source, "127.0.0.1:0", nil)
 			_, w := connect(t, s.Addr().String(), inbox, nil)
 			ev := w.until("failure", func(ev *filemq.Event) bool { return ev.Kind == filemq.Failed })
-			if !strings.Contains(ev.Reason, op+": no space left on device") {
+			if !strings.Contains(ev.Reason, op+": no space left on device") || !errors.Is(ev.Err, errFrail) {
 				t.Errorf("%+v", ev)
 			}
 			w.same(inbox.Store, source)
@@ -160,7 +160,7 @@ func TestInboxThatRefusesAName(t *testing.T) {
 	s, _ := serve(t, source, "127.0.0.1:0", nil)
 	c, w := connect(t, s.Addr().String(), inbox, nil)
 	ev := w.kind(filemq.Refused, "/photos/never")
-	if !strings.Contains(ev.Reason, "such names") {
+	if !strings.Contains(ev.Reason, "such names") || !errors.Is(ev.Err, engine.ErrName) {
 		t.Errorf("%+v", ev)
 	}
 	w.kind(filemq.Delivered, "/photos/small")

@@ -61,3 +61,14 @@ func TestOnlyAServerThatAsksGetsResults(t *testing.T) {
 		check.Equal(t, "the options", strings.Join(options, " "), want)
 	}
 }
+
+func TestAServerRecognizesDamagedContentByItsText(t *testing.T) {
+	const released = `dirstore: "a": filemq: content does not match the announcement: 1 bytes, expected 2`
+	for cause, want := range map[string]bool{released: true, "disk full": false} {
+		var report wire.Msg
+		report.Options.Add(optionCause, cause)
+		err := NewServer(ServerConfig{}).observeFailure(new(client), new(file), &report)
+		check.Equal(t, "the text", err.Error(), reasonNotStored+": "+cause)
+		check.Equal(t, cause, errors.Is(err, ErrContent), want)
+	}
+}

@@ -15,3 +15,11 @@ func TestNewMatchesAllErrorsAndKeepsItsText(t *testing.T) {
 		t.Errorf("%v, as %v", err, as)
 	}
 }
+
+func TestReceivedMatchesOnlyAnErrorInItsText(t *testing.T) {
+	for text, want := range map[string]bool{"open x: file does not exist": true, "open x: permission denied": false} {
+		if err := Received(text, fs.ErrNotExist); err.Error() != text || errors.Is(err, fs.ErrNotExist) != want {
+			t.Errorf("%q: got %q, and want a match to be %t", text, err, want)
+		}
+	}
+}

@@ -3,7 +3,7 @@
 //
 // # Requests
 //
-// A [Conn] runs one session. A single goroutine reads lines, parses them (jsonrpc.go, scan.go) and validates
+// A [Conn] runs one session. A single goroutine reads lines, parses them (jsonrpc.go) and validates
 // their parameters (params.go). Each valid request becomes a task. Tasks that act on the same thing,
 // such as one map, share a lane, whose goroutine runs them in input order (lanes.go).
 // Calls have no lane and run concurrently. The methods are in messaging.go, call.go, serve.go,

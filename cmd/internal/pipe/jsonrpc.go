@@ -3,7 +3,9 @@ package pipe
 import (
 	"bytes"
 	"context"
-	"encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"unicode/utf8"
@@ -39,14 +41,12 @@ const (
 
 // A message is one line, in either direction: a request, a notification or a response.
 type message struct {
-	Version string          `json:"jsonrpc"`
-	ID      json.RawMessage `json:"id,omitempty"`
-	Method  string          `json:"method,omitempty"`
-	Params  json.RawMessage `json:"params,omitempty"`
-	Result  json.RawMessage `json:"result,omitempty"`
-	Error   *rpcError       `json:"error,omitempty"`
-
-	fields []field // those of Params or Result, if parseOrdinary has accepted the line
+	Version string         `json:"jsonrpc"`
+	ID      jsontext.Value `json:"id,omitempty"`
+	Method  string         `json:"method,omitempty"`
+	Params  jsontext.Value `json:"params,omitempty"`
+	Result  jsontext.Value `json:"result,omitempty"`
+	Error   *rpcError      `json:"error,omitempty"`
 }
 
 // An rpcError is the error of a response.
@@ -71,7 +71,7 @@ func invalidParams(err error) error {
 }
 
 // null is the ID in the response to a line that has no valid one.
-var null = json.RawMessage("null")
+var null = jsontext.Value("null")
 
 // isResponse reports whether m is the client's response to one of our requests.
 func (m *message) isResponse() bool {
@@ -79,58 +79,36 @@ func (m *message) isResponse() bool {
 	return m.Method == "" && hasOutcome
 }
 
+// lenient accepts what version 1 of package json does, because clients may rely on it: names in any case,
+// repeated names, unpaired surrogates, and line breaks in base64.
+var lenient = json.JoinOptions(
+	json.MatchCaseInsensitiveNames(true),
+	jsonv1.MatchCaseSensitiveDelimiter(true),
+	jsontext.AllowDuplicateNames(true),
+	jsonv1.MergeWithLegacySemantics(true),
+	jsontext.AllowInvalidUTF8(true),
+	jsonv1.ParseBytesWithLooseRFC4648(true),
+)
+
 // parse decodes a line, which must not be blank. isWhole is false if the line was truncated at
-// maxLine. Along with an error, parse returns the fields that it could decode. Params and Result may refer to line.
-func parse(line []byte, isWhole bool) (message, error) {
+// maxLine. Along with an error, parse returns the fields that it could decode.
+func parse(line []byte, isWhole bool) (*message, error) {
 	if !isWhole {
 		return parsePrefix(line), errorf(codeTooLarge, "the line exceeds %d MiB: send large content as a file", maxLine>>20)
 	}
 	if !utf8.Valid(line) {
 		return parsePrefix(line), errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
 	}
-	if m, ok := parseOrdinary(line); ok {
-		return m, nil
-	}
-	return parseAny(line)
-}
-
-// parseOrdinary is the fast path of parseAny, for most valid requests and results.
-func parseOrdinary(line []byte) (m message, ok bool) {
-	for _, f := range scanObject(line) {
-		name := string(f.name)
-		isFirstContent := m.Params == nil && m.Result == nil
-		switch {
-		case name == "jsonrpc" && string(f.value) == `"`+version+`"`:
-			m.Version = version
-		case name == "id" && isID(f.value):
-			m.ID = bytes.Clone(f.value)
-		case name == "method" && f.isString():
-			m.Method = f.text()
-		case name == "params" && isFirstContent:
-			m.Params = f.value
-			m.fields = f.fields
-		case name == "result" && isFirstContent:
-			m.Result = f.value
-			m.fields = f.fields
-		default:
-			return m, false
+	m := new(message)
+	err := json.Unmarshal(line, m, lenient)
+	if err != nil {
+		// Version 2 stops at the first invalid field. The slower version 1 also finds an ID or a syntax error after it.
+		if syntaxErr, ok := errors.AsType[*jsonv1.SyntaxError](jsonv1.Unmarshal(line, m)); ok {
+			if m = parsePrefix(line); !m.isResponse() {
+				m.ID = nil // JSON-RPC requires a null ID for a parse error.
+			}
+			return m, errorf(codeParse, "the line is not JSON: %v", syntaxErr)
 		}
-	}
-	isRequest := m.Method != ""
-	if m.Version != version || isRequest == (m.Result != nil) {
-		return m, false
-	}
-	return m, len(line)+maxScanned*valueBytes <= maxFieldBytes || !isOversized(line)
-}
-
-// parseAny is like parse for a whole line of UTF-8.
-func parseAny(line []byte) (m message, _ error) {
-	err := json.Unmarshal(line, &m)
-	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		if m = parsePrefix(line); !m.isResponse() {
-			m.ID = nil // JSON-RPC requires a null ID for a parse error.
-		}
-		return m, errorf(codeParse, "the line is not JSON: %v", err)
 	}
 	if m.ID != nil && !isID(m.ID) {
 		m.ID = nil
@@ -156,34 +134,39 @@ func parseAny(line []byte) (m message, _ error) {
 }
 
 // isID reports whether a JSON value is a number, a string or null.
-func isID(value json.RawMessage) bool {
+func isID(value jsontext.Value) bool {
 	return utf8.Valid(value) && !bytes.ContainsAny(value[:1], "{[tf")
 }
 
 // parsePrefix recovers the ID from the start of an invalid line, and whether the line is a response.
 // That lets the session fail the right request instead of leaving it waiting forever.
-func parsePrefix(line []byte) (m message) {
-	fields := json.NewDecoder(bytes.NewReader(line[:min(len(line), writeSize)]))
-	if first, _ := fields.Token(); first != json.Delim('{') {
+func parsePrefix(line []byte) *message {
+	m := new(message)
+	d := jsontext.NewDecoder(bytes.NewBuffer(line[:min(len(line), writeSize)]), lenient)
+	if first, _ := d.ReadToken(); first.Kind() != jsontext.KindBeginObject {
 		return m
 	}
 	for {
-		name, err := fields.Token()
+		token, _ := d.ReadToken()
+		if token.Kind() != jsontext.KindString {
+			return m
+		}
+		name := token.String()
 		if name == "result" || name == "error" {
 			m.Result = null
 		}
-		var value json.RawMessage
-		if err != nil || fields.Decode(&value) != nil {
+		value, err := d.ReadValue()
+		if err != nil {
 			return m
 		}
 		if name == "id" && isID(value) {
-			m.ID = value
+			m.ID = value.Clone()
 		}
 	}
 }
 
 // encodeRequest encodes a request, or a notification if id is nil.
-func encodeRequest(id json.RawMessage, method string, params any) []byte {
+func encodeRequest(id jsontext.Value, method string, params any) []byte {
 	return console.JSONLine(struct {
 		message
 		Params any `json:"params"`
@@ -191,7 +174,7 @@ func encodeRequest(id json.RawMessage, method string, params any) []byte {
 }
 
 // encodeResponse encodes err, or result if err is nil.
-func encodeResponse(id json.RawMessage, result any, err error) []byte {
+func encodeResponse(id jsontext.Value, result any, err error) []byte {
 	if err != nil {
 		return console.JSONLine(message{Version: version, ID: id, Error: toRPCError(err)})
 	}

@@ -3,7 +3,9 @@ package pipe
 import (
 	"cmp"
 	"context"
-	"encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -11,9 +13,27 @@ import (
 )
 
 type logParams struct {
-	Text  string         `json:"text" required:"true"`
-	Level string         `json:"level"`
-	Attrs map[string]any `json:"attrs"`
+	Text  string     `json:"text" required:"true"`
+	Level string     `json:"level"`
+	Attrs attributes `json:"attrs"`
+}
+
+// attributes is a JSON object whose numbers are of type Number, because a float64 would lose digits.
+type attributes map[string]any
+
+// keepDigits makes package json decode a number in an interface as a Number.
+var keepDigits = json.WithUnmarshalers(json.UnmarshalFromFunc(func(d *jsontext.Decoder, value *any) error {
+	if d.PeekKind() != jsontext.KindNumber {
+		return errors.ErrUnsupported // Decode it as usual.
+	}
+	digits, err := d.ReadValue()
+	*value = jsonv1.Number(digits)
+	return err
+}))
+
+// UnmarshalJSONFrom implements json.UnmarshalerFrom.
+func (a *attributes) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	return json.UnmarshalDecode(d, (*map[string]any)(a), keepDigits)
 }
 
 // log never blocks: the reporter buffers the newest records for collectors that connect later.
@@ -56,13 +76,13 @@ func convertAttrs(attrs map[string]any) {
 		case []any:
 			line := console.JSONLine(value)
 			attrs[key] = string(line[:len(line)-1])
-		case json.Number:
+		case jsonv1.Number:
 			attrs[key] = parseNumber(value)
 		}
 	}
 }
 
-func parseNumber(text json.Number) any {
+func parseNumber(text jsonv1.Number) any {
 	if whole, err := text.Int64(); err == nil {
 		return whole
 	}

@@ -1,6 +1,10 @@
 package pipe
 
-import "bytes"
+import (
+	"bytes"
+
+	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
+)
 
 // Only the content of a message needs the room that maxLine gives it: its body, and the strings in the attributes of a
 // log line or in an error. The rest can take a hundred times the memory of its text when it is decoded, or quoted.
@@ -15,6 +19,10 @@ const (
 
 // isOversized reports whether a line of valid JSON exceeds maxFieldBytes, without decoding it.
 func isOversized(line []byte) bool {
+	delimiters := bytes.Count(line, []byte("{")) + bytes.Count(line, []byte("[")) + bytes.Count(line, []byte(","))
+	if len(line)+delimiters*valueBytes <= maxFieldBytes {
+		return false // This upper bound is much faster, and decides for most lines.
+	}
 	var previous []byte // the last string, unless a delimiter has followed it
 	size, depth := 0, 0
 	contentFrom := 0 // the depth of the open object whose strings are content, if any
@@ -25,12 +33,12 @@ func isOversized(line []byte) bool {
 			return false
 		}
 		size += next + 1
-		delimiter, key := line[next], previous
-		line = line[next+1:]
+		token, key := line[next:], previous
+		line = token[1:]
 		previous = nil
-		switch delimiter {
+		switch token[0] {
 		case '"':
-			previous, line = cutString(line)
+			previous, line = jsonstring.Cut(token)
 			isBody := depth == contentDepth && (isKey(key, "text") || isKey(key, "body64"))
 			if isContent := isBody || contentFrom > 0 && arrays == 0; !isContent {
 				size += len(previous) + len(`"`)
@@ -61,19 +69,5 @@ func isOversized(line []byte) bool {
 	return true
 }
 
-// isKey reports whether key names a field. It ignores case, as encoding/json does.
+// isKey reports whether key names a field. It ignores case, as the decoder does.
 func isKey(key []byte, name string) bool { return bytes.EqualFold(key, []byte(name)) }
-
-// cutString splits text, which follows the opening quote of a JSON string, at the closing quote.
-func cutString(text []byte) (content, rest []byte) {
-	for rest = text; ; {
-		before, after, isClosed := bytes.Cut(rest, []byte(`"`))
-		if !isClosed {
-			return text, nil
-		}
-		rest = after
-		if backslashes := len(before) - len(bytes.TrimRight(before, `\`)); backslashes%2 == 0 {
-			return text[:len(text)-len(rest)-1], rest
-		}
-	}
-}

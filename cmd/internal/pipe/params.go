@@ -2,11 +2,12 @@ package pipe
 
 import (
 	"bytes"
-	"encoding/base64"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -20,37 +21,30 @@ const maxSeconds = 10 * 365 * 24 * 60 * 60
 
 // A body is the content of a message, a call or a map entry. At most one field is set.
 type body struct {
-	Text   *string `json:"text,omitempty"`
-	Body64 *string `json:"body64,omitempty"`
-
-	scanned []byte // the content, if storeContent has decoded it; its field then points to an empty string
+	Text   *byteString `json:"text,omitempty"`
+	Body64 *[]byte     `json:"body64,omitempty"`
 }
 
-// storeContent decodes the string "text" or "body64" straight from the line, and reports whether it could. A
-// second copy would double the garbage collections, which dominate the cost of large messages.
-func (b *body) storeContent(f *field) bool {
-	if string(f.name) == "text" {
-		b.Text = new(string)
-		b.scanned = f.appendText(nil)
-		return true
-	}
-	b.Body64 = new(string)
-	encoded := f.value[1 : len(f.value)-1]
-	if bytes.IndexByte(encoded, '\\') >= 0 {
-		encoded = f.appendText(nil)
-	}
-	var err error
-	b.scanned, err = base64.StdEncoding.AppendDecode(nil, encoded)
-	return err == nil
+// A byteString is encoded as a JSON string. A Go string would need a second copy, and garbage collection
+// dominates the cost of large messages.
+type byteString []byte
+
+// MarshalText implements encoding.TextMarshaler.
+func (s byteString) MarshalText() ([]byte, error) { return s, nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (s *byteString) UnmarshalText(text []byte) error {
+	*s = bytes.Clone(text)
+	return nil
 }
 
 // newBody uses text if possible, and base64 for invalid UTF-8 or for control characters, which JSON
-// would expand sixfold.
+// would expand sixfold. The result refers to content.
 func newBody(content []byte) body {
 	if console.IsText(content) {
-		return body{Text: new(string(content))}
+		return body{Text: new(byteString(content))}
 	}
-	return body{Body64: new(base64.StdEncoding.EncodeToString(content))}
+	return body{Body64: &content}
 }
 
 // bytes returns the content, which is empty if neither field is set.
@@ -58,18 +52,12 @@ func (b body) bytes() ([]byte, error) {
 	switch {
 	case b.Text != nil && b.Body64 != nil:
 		return nil, errorf(codeParams, "pass either text or body64, not both")
-	case b.scanned != nil:
-		return b.scanned, nil
 	case b.Text != nil:
-		return []byte(*b.Text), nil
-	case b.Body64 == nil:
-		return nil, nil
+		return *b.Text, nil
+	case b.Body64 != nil:
+		return *b.Body64, nil
 	}
-	content, err := base64.StdEncoding.DecodeString(*b.Body64)
-	if err != nil {
-		return nil, errorf(codeParams, "body64: expected base64 with padding: %v", err)
-	}
-	return content, nil
+	return nil, nil
 }
 
 // seconds is a duration that is encoded as a JSON number of seconds.
@@ -110,20 +98,25 @@ func (b *byteSize) isZero() bool { return b.isSet && b.bytes == 0 }
 // names is an array of strings, or a single string.
 type names []string
 
-// UnmarshalJSON implements json.Unmarshaler.
-func (n *names) UnmarshalJSON(text []byte) error {
-	if text[0] == '"' {
-		*n = make(names, 1)
-		return json.Unmarshal(text, &(*n)[0])
+// UnmarshalJSONFrom implements json.UnmarshalerFrom.
+func (n *names) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	if d.PeekKind() != jsontext.KindString {
+		return json.UnmarshalDecode(d, (*[]string)(n))
 	}
-	return json.Unmarshal(text, (*[]string)(n))
+	*n = make(names, 1)
+	return json.UnmarshalDecode(d, &(*n)[0])
 }
 
 // A shape describes the struct for the parameters of a method.
 type shape struct {
-	index    map[string][]int // for FieldByIndex, by JSON name
-	required []string         // the names of the fields that have the tag "required"
-	known    string           // lists the names, for errors
+	required []requiredField
+	known    string // lists the JSON names, for errors
+}
+
+// A requiredField is a field that has the tag "required".
+type requiredField struct {
+	name  string
+	index []int // for FieldByIndex
 }
 
 // shapes caches the result of shapeOf.
@@ -133,16 +126,15 @@ func shapeOf(t reflect.Type) *shape {
 	if cached, ok := shapes.Load(t); ok {
 		return cached.(*shape)
 	}
-	s := &shape{index: map[string][]int{}}
+	s := &shape{}
 	var names []string
 	for _, field := range reflect.VisibleFields(t) {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		if name != "" {
 			names = append(names, name)
-			s.index[name] = field.Index
 		}
 		if field.Tag.Get("required") != "" {
-			s.required = append(s.required, name)
+			s.required = append(s.required, requiredField{name, field.Index})
 		}
 	}
 	s.known = "the fields are " + strings.Join(names, ", ")
@@ -150,79 +142,88 @@ func shapeOf(t reflect.Type) *shape {
 	return s
 }
 
-// fill stores fields in a zero struct. If one is unknown, repeated or invalid, it reports false and leaves the
-// struct zero.
-func (s *shape) fill(params reflect.Value, fields []field) bool {
-	for i := range fields {
-		if !s.store(params, &fields[i]) {
-			params.SetZero()
-			return false
-		}
-	}
-	return true
-}
+// paramsOptions rejects unknown fields, which are probably misspelled.
+var paramsOptions = json.JoinOptions(lenient, json.RejectUnknownMembers(true))
 
-func (s *shape) store(params reflect.Value, f *field) bool {
-	index, isKnown := s.index[string(f.name)]
-	if !isKnown || !params.FieldByIndex(index).IsZero() {
-		return false
-	}
-	b, hasBody := params.Addr().Interface().(interface{ storeContent(*field) bool })
-	if isContent := string(f.name) == "text" || string(f.name) == "body64"; hasBody && isContent && f.isString() {
-		return b.storeContent(f)
-	}
-	return f.store(params.FieldByIndex(index).Addr().Interface())
-}
-
-// decode fills the struct that params points to, and does not retain text. It rejects unknown fields, which are
-// probably misspelled, and requires a nonzero value in fields that have the tag "required". fields are those of
-// text, or nil if it has not been scanned.
-func decode(text json.RawMessage, fields []field, params any) error {
+// decode fills the struct that params points to, and does not retain text. It requires a nonzero value in fields
+// that have the tag "required".
+func decode(text jsontext.Value, params any) error {
 	value := reflect.ValueOf(params).Elem()
 	s := shapeOf(value.Type())
-	isFilled := fields != nil && s.fill(value, fields)
-	if !isFilled && text != nil && !isEmptyArray(text) {
-		decoder := json.NewDecoder(bytes.NewReader(text))
-		decoder.DisallowUnknownFields()
-		decoder.UseNumber()
-		if err := decoder.Decode(params); err != nil {
+	if text != nil && !isEmptyArray(text) {
+		if err := json.Unmarshal(text, params, paramsOptions); err != nil {
 			return errorf(codeParams, "%s; %s", describeJSONError(err), s.known)
 		}
 	}
-	for _, name := range s.required {
-		if value.FieldByIndex(s.index[name]).IsZero() {
-			return errorf(codeParams, "%s is missing; %s", name, s.known)
+	for _, field := range s.required {
+		if value.FieldByIndex(field.index).IsZero() {
+			return errorf(codeParams, "%s is missing; %s", field.name, s.known)
 		}
 	}
 	return nil
 }
 
 // isEmptyArray reports whether a JSON value is [], which some client libraries send for no parameters.
-func isEmptyArray(value json.RawMessage) bool {
+func isEmptyArray(value jsontext.Value) bool {
 	rest, isArray := bytes.CutPrefix(value, []byte("["))
 	return isArray && string(bytes.TrimSpace(rest)) == "]"
 }
 
-// describeJSONError rewords an error from encoding/json without Go type names.
+// describeJSONError rewords an error from package json, with the field's name and without Go type names.
 func describeJSONError(err error) string {
-	typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	invalid, ok := errors.AsType[*json.SemanticError](err)
 	if !ok {
-		return fmt.Sprintf("%.200s", strings.TrimPrefix(err.Error(), "json: "))
+		return fmt.Sprintf("%.200s", err)
 	}
+	if errors.Is(err, json.ErrUnknownName) {
+		return fmt.Sprintf("unknown field %.200q", invalid.JSONPointer.LastToken())
+	}
+	if invalid.JSONPointer == "" {
+		return describeValue(invalid)
+	}
+	return fieldPath(invalid.JSONPointer) + ": " + describeValue(invalid)
+}
+
+// fieldPath formats a pointer that is not empty as "command[1]" or "error.code".
+func fieldPath(pointer jsontext.Pointer) (path string) {
+	for token := range pointer.Tokens() {
+		if _, err := strconv.Atoi(token); err == nil {
+			path += "[" + token + "]"
+		} else {
+			path += "." + token
+		}
+	}
+	return strings.TrimPrefix(path, ".")
+}
+
+// describeValue explains what is wrong with a value.
+func describeValue(invalid *json.SemanticError) string {
 	want := "an object"
-	switch typeErr.Type.Kind() {
-	case reflect.String:
+	switch invalid.GoType {
+	case reflect.TypeFor[seconds](), reflect.TypeFor[byteSize]():
+		return invalid.Err.Error()
+	case reflect.TypeFor[[]byte]():
+		if invalid.JSONKind == jsontext.KindString {
+			return fmt.Sprintf("expected base64 with padding: %v", invalid.Err)
+		}
 		want = "a string"
-	case reflect.Bool:
+	case reflect.TypeFor[string](), reflect.TypeFor[byteString]():
+		want = "a string"
+	case reflect.TypeFor[bool]():
 		want = "true or false"
-	case reflect.Slice:
+	case reflect.TypeFor[[]string]():
 		want = "an array"
-	case reflect.Int:
+	case reflect.TypeFor[int]():
 		want = "a whole number"
 	}
-	text := fmt.Sprintf("expected %s, got %.40s", want, typeErr.Value)
-	if typeErr.Field == "" {
-		return text
+	got := invalid.JSONKind.String()
+	switch {
+	case invalid.JSONKind == jsontext.KindBeginObject:
+		got = "object"
+	case invalid.JSONKind == jsontext.KindBeginArray:
+		got = "array"
+	case invalid.JSONValue != nil:
+		got += " " + string(invalid.JSONValue)
 	}
-	return typeErr.Field[strings.LastIndex(typeErr.Field, ".")+1:] + ": " + text
+	return fmt.Sprintf("expected %s, got %.40s", want, got)
 }

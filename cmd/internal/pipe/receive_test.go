@@ -21,7 +21,7 @@ func TestReceiveOptions(t *testing.T) {
 		`{"dir":"a","from":["b","c"],"reserve":null}`:                                        plain,
 	} {
 		var p receiveParams
-		if err := decode([]byte(text), nil, &p); err != nil || p.check() != nil || !reflect.DeepEqual(p.options(), want) {
+		if err := decode([]byte(text), &p); err != nil || p.check() != nil || !reflect.DeepEqual(p.options(), want) {
 			t.Errorf("%s: got %+v, %v", text, p.options(), err)
 		}
 	}

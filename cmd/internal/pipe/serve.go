@@ -167,7 +167,7 @@ func (srv *server) deliver(m *message, invalid error) error {
 		r.err = toFailure(m.Error)
 	default:
 		var result body
-		if invalid = decode(m.Result, m.fields, &result); invalid == nil {
+		if invalid = decode(m.Result, &result); invalid == nil {
 			r.content, invalid = result.bytes()
 		}
 	}

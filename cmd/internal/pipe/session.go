@@ -66,7 +66,7 @@ type method func(*session, *message) (task, error)
 func newMethod[P any](prepare func(*session, P) (task, error)) method {
 	return func(s *session, m *message) (task, error) {
 		var params P
-		if err := decode(m.Params, m.fields, &params); err != nil {
+		if err := decode(m.Params, &params); err != nil {
 			return task{}, err
 		}
 		return prepare(s, params)
@@ -284,15 +284,15 @@ func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
 	m, err := parse(line, isWhole)
 	switch {
 	case m.isResponse():
-		err = s.served.deliver(&m, err)
+		err = s.served.deliver(m, err)
 		m.ID = null // The ID is from our sequence, so the client would match an error to the wrong request.
 	case err == nil:
-		err = s.start(ctx, &m, len(line))
+		err = s.start(ctx, m, len(line))
 	case m.ID == nil:
 		m.ID = null // An invalid line always gets a response, even if it looks like a notification.
 	}
 	if err != nil {
-		s.reply(ctx, &m, nil, err)
+		s.reply(ctx, m, nil, err)
 	}
 }
 

@@ -3,12 +3,12 @@ package store
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/text/jsonreader"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -80,9 +80,10 @@ func ParseAttrs(text []byte) (map[string]any, error) {
 	if len(text) == 0 {
 		return nil, nil
 	}
-	v, ok := parseValue(&jsonreader.Reader{Rest: text}, maxNesting)
+	d := jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	v, err := parseValue(d)
 	attrs, isObject := v.(map[string]any)
-	if !ok || !isObject && v != nil {
+	if err != nil || !isObject && v != nil {
 		return nil, fmt.Errorf("%w: attributes are not JSON: %.80q", ErrCorrupt, text)
 	}
 	if len(attrs) == 0 {
@@ -91,29 +92,40 @@ func ParseAttrs(text []byte) (map[string]any, error) {
 	return attrs, nil
 }
 
-// maxNesting limits the recursion for a damaged record, as in encoding/json.
-const maxNesting = 10000
-
-// parseValue reads a value that has at most depth levels of objects and arrays.
-func parseValue(r *jsonreader.Reader, depth int) (any, bool) {
-	switch r.Peek() {
-	case '{':
+// parseValue reads a value. The decoder limits the nesting, and so the recursion for a damaged record.
+func parseValue(d *jsontext.Decoder) (any, error) {
+	token, err := d.ReadToken()
+	switch token.Kind() {
+	case jsontext.KindBeginObject:
 		object := map[string]any{}
-		ok := depth > 0 && r.Object(func(key string) (ok bool) {
-			object[key], ok = parseValue(r, depth-1)
-			return ok
-		})
-		return object, ok
-	case '[':
+		for {
+			if token, err = d.ReadToken(); token.Kind() != jsontext.KindString {
+				return object, err
+			}
+			key := token.String()
+			if object[key], err = parseValue(d); err != nil {
+				return nil, err
+			}
+		}
+	case jsontext.KindBeginArray:
 		array := []any{}
-		ok := depth > 0 && r.Array(func() bool {
-			element, ok := parseValue(r, depth-1)
+		for d.PeekKind() != jsontext.KindEndArray {
+			element, err := parseValue(d)
+			if err != nil {
+				return nil, err
+			}
 			array = append(array, element)
-			return ok
-		})
-		return array, ok
+		}
+		_, err = d.ReadToken()
+		return array, err
+	case jsontext.KindString:
+		return token.String(), nil
+	case jsontext.KindNumber:
+		return parseNumber(token.String()), nil
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return token.Bool(), nil
 	}
-	return r.Scalar(parseNumber)
+	return nil, err
 }
 
 // parseNumber converts a JSON number to one of a record's number types.

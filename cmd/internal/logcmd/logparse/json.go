@@ -2,10 +2,9 @@ package logparse
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/zyremesh/go-zyre/internal/text/jsonreader"
 )
 
 // maxNesting limits the decoder's recursion. It exceeds zrelog.MaxDepth, so that a level is still found after a value
@@ -15,9 +14,13 @@ const maxNesting = 1000
 // jsonFields decodes a line that is one JSON object. If it is not, jsonFields returns the fields before the error.
 // Unlike json.Unmarshal, it keeps duplicate keys and their order.
 func jsonFields(line string) (all fields, ok bool) {
-	r := jsonreader.Reader{Rest: []byte(quoteNonFinite(line))}
-	all, ok = jsonObject(&r, maxNesting)
-	return all, ok && len(bytes.TrimSpace(r.Rest)) == 0
+	text := bytes.NewBufferString(quoteNonFinite(line))
+	d := jsontext.NewDecoder(text, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	if first, _ := d.ReadToken(); first.Kind() != jsontext.KindBeginObject {
+		return nil, false
+	}
+	all, ok = jsonObject(d)
+	return all, ok && len(bytes.TrimSpace(d.UnreadBuffer())) == 0 // d has read all of a bytes.Buffer at once.
 }
 
 // stringOrNonFinite matches a JSON string, even a truncated one, or a number that JSON lacks.
@@ -36,35 +39,50 @@ func quoteNonFinite(line string) string {
 	})
 }
 
-func jsonObject(r *jsonreader.Reader, depth int) (all fields, ok bool) {
-	ok = r.Object(func(key string) bool {
-		value, ok := jsonValue(r, depth)
-		if ok {
-			all = append(all, field{key, value})
+// jsonObject reads what follows the opening brace of an object.
+func jsonObject(d *jsontext.Decoder) (all fields, ok bool) {
+	for {
+		token, err := d.ReadToken()
+		if token.Kind() != jsontext.KindString {
+			return all, err == nil
 		}
-		return ok
-	})
-	return all, ok
+		key := token.String()
+		value, ok := jsonValue(d)
+		if !ok {
+			return all, false
+		}
+		all = append(all, field{key, value})
+	}
 }
 
-func jsonValue(r *jsonreader.Reader, depth int) (any, bool) {
-	if depth == 0 {
+func jsonValue(d *jsontext.Decoder) (_ any, ok bool) {
+	if d.StackDepth() > maxNesting {
 		return nil, false
 	}
-	switch r.Peek() {
-	case '{':
-		inner, ok := jsonObject(r, depth-1)
+	token, err := d.ReadToken()
+	switch token.Kind() {
+	case jsontext.KindBeginObject:
+		inner, ok := jsonObject(d)
 		return inner.addTo(map[string]any{}), ok
-	case '[':
+	case jsontext.KindBeginArray:
 		all := []any{}
-		ok := r.Array(func() bool {
-			value, ok := jsonValue(r, depth-1)
+		for d.PeekKind() != jsontext.KindEndArray {
+			value, ok := jsonValue(d)
+			if !ok {
+				return nil, false
+			}
 			all = append(all, value)
-			return ok
-		})
-		return all, ok
+		}
+		_, err = d.ReadToken()
+		return all, err == nil
+	case jsontext.KindString:
+		return token.String(), true
+	case jsontext.KindNumber:
+		return numberValue(token.String()), true
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return token.Bool(), true
 	}
-	return r.Scalar(numberValue)
+	return nil, err == nil
 }
 
 // numberValue converts a JSON number. An integer beyond 64 bits stays a string, so that it keeps its digits.

@@ -28,24 +28,16 @@ type Seal interface {
 	IsSeal() bool
 }
 
-// A PlainParser is a Record that can parse its usual lines faster than encoding/json.
-type PlainParser[R any] interface {
-	// ParsePlain returns the record that encoding/json would find in line, or false to leave the line to that package.
-	ParsePlain(line []byte) (R, bool)
-}
-
 // A Log is a table of records and the file that stores it. It is safe for concurrent use, but
 // the caller must ensure that no other Log has the same file open.
 type Log[R Record] struct {
 	logFile
-	records map[string]R   // guarded by mu; by key, without tombstones
-	parser  PlainParser[R] // nil unless R is one
+	records map[string]R // guarded by mu; by key, without tombstones
 }
 
 func newLog[R Record](root *os.Root, name string) *Log[R] {
 	l := &Log[R]{root: root, name: name, records: map[string]R{}}
 	l.table = l
-	l.parser, _ = any(*new(R)).(PlainParser[R])
 	l.flush = disk.Flush
 	return l
 }
@@ -109,8 +101,8 @@ func (l *Log[R]) apply(r R) {
 }
 
 func (l *Log[R]) applyJSON(text []byte) (liveKey string, ok bool) {
-	r, ok := l.parse(text)
-	if !ok {
+	var r R
+	if json.Unmarshal(text, &r) != nil {
 		return "", false
 	}
 	l.apply(r)
@@ -118,17 +110,6 @@ func (l *Log[R]) applyJSON(text []byte) (liveKey string, ok bool) {
 		return "", true
 	}
 	return r.Key(), true
-}
-
-func (l *Log[R]) parse(text []byte) (R, bool) {
-	if l.parser != nil {
-		if r, ok := l.parser.ParsePlain(text); ok {
-			return r, true
-		}
-	}
-	var r R
-	err := json.Unmarshal(text, &r)
-	return r, err == nil
 }
 
 func (l *Log[R]) sorted() []R {

@@ -24,11 +24,10 @@ type app struct {
 	toPeer  map[zre.ID]uint64
 	toGroup map[string]uint64
 
-	reading   bool        // false: the application has stopped receiving
-	unread    int         // messages it has not received
-	layer     *serviceApp // nil: this world has no services
-	quiet     bool        // it sends nothing more
-	isLeaving bool        // it is shutting down
+	reading   bool // false: the application has stopped receiving
+	unread    int  // messages it has not received
+	quiet     bool // it sends nothing more
+	isLeaving bool // it is shutting down
 }
 
 // known describes a visible peer.
@@ -201,9 +200,6 @@ func (a *app) event(ev *node.Event) {
 		}
 	}
 	a.record(&r)
-	if a.layer != nil {
-		a.layer.event(ev)
-	}
 }
 
 func (k *known) fold(ev *node.Event) {
@@ -222,13 +218,8 @@ func (k *known) fold(ev *node.Event) {
 
 // heard records a received message, and answers some of them.
 func (a *app) heard(ev *node.Event, r *history.Record) {
-	frames := ev.Frames
-	ofLayer := isLayer(frames)
-	if ofLayer {
-		frames = frames[1:]
-	}
-	if len(frames) > 0 {
-		r.Heard(frames[0])
+	if len(ev.Frames) > 0 {
+		r.Heard(ev.Frames[0])
 	} else {
 		r.Reason = "it has no content"
 	}
@@ -236,7 +227,7 @@ func (a *app) heard(ev *node.Event, r *history.Record) {
 	if !a.reading {
 		a.unread++
 	}
-	if a.quiet || ofLayer || !a.sc.Talk.Answers {
+	if a.quiet || !a.sc.Talk.Answers {
 		return
 	}
 	peer, draw := ev.Peer, a.rng.IntN(6)

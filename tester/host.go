@@ -135,9 +135,6 @@ func (h *host) start() {
 	h.perform("start")
 	h.addressed()
 	h.talkerApp.later()
-	if h.sc.Services && h.engine != nil {
-		h.talkerApp.layer = newServiceApp(h.talkerApp)
-	}
 }
 
 // addressed tells the engine the address of the machine.

@@ -75,7 +75,6 @@ func (w *World) script() {
 	w.endFaults()
 	w.run(w.now.Add(w.sc.Together()))
 	w.checkConnected(false)
-	w.probeServices()
 
 	// Peers detect an unannounced exit by timeout.
 	w.run(w.now.Add(max(staticRetry, w.sc.longest((*Spec).expired)) + w.sc.longest((*Spec).evasive) + 4*time.Second))
@@ -98,7 +97,6 @@ func (w *World) script() {
 			break
 		}
 	}
-	w.checkServicesIdle()
 	if w.failure == nil {
 		w.record(&history.Record{Kind: history.Quiet})
 		w.suite.End(w.since())

@@ -18,8 +18,6 @@ type Scenario struct {
 	Talk    Talk
 	Faults  []Fault
 	Span    time.Duration // duration of traffic and faults, which is followed by recovery and idle phases
-
-	Services bool // nodes of this library call each other's services
 }
 
 // Spec describes one node.
@@ -69,8 +67,6 @@ type Options struct {
 	Span    time.Duration // 8 to 20 s if zero
 	// Strain makes half of the scenarios harder: see drawStrain.
 	Strain bool
-	// Services makes nodes call each other's services.
-	Services bool
 }
 
 // profile contains the ranges from which a scenario is generated.
@@ -151,7 +147,7 @@ func Draw(seed uint64, o Options) (*Scenario, error) {
 	if nodes < 2 || nodes > 250 || span < time.Second {
 		return nil, fmt.Errorf("tester: %d nodes for %s: expected 2 to 250 nodes and at least 1s", nodes, span)
 	}
-	sc := &Scenario{Seed: seed, Profile: p.name, Span: span, Air: p.air(rng), Talk: drawTalk(rng, nodes), Services: o.Services}
+	sc := &Scenario{Seed: seed, Profile: p.name, Span: span, Air: p.air(rng), Talk: drawTalk(rng, nodes)}
 	sc.drawNodes(rng, p, nodes)
 	sc.drawFaults(rng, p)
 	if o.Strain {

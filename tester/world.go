@@ -37,13 +37,12 @@ type World struct {
 	// injected contains the faults so far, with the times at which they began.
 	injected []Fault
 
-	services servicesSeen
-	suite    *check.Suite
-	digest   *digest
-	report   Report
-	failure  *Failure
-	broken   func(*node.Effects) // changes the effects of our engines, to test whether that is noticed
-	watch    Watch
+	suite   *check.Suite
+	digest  *digest
+	report  Report
+	failure *Failure
+	broken  func(*node.Effects) // changes the effects of our engines, to test whether that is noticed
+	watch   Watch
 	// observe is like Watch.Record, without the records of the wire, whose text takes long to format.
 	observe func(*history.Record)
 }
@@ -75,7 +74,7 @@ func (f *Failure) Error() string { return f.Text }
 func newWorld(sc *Scenario, watch Watch) *World {
 	w := &World{
 		sc: sc, rng: rand.New(rand.NewPCG(sc.Seed, 0)), now: epoch, loss: sc.Air.Loss,
-		lives: map[zre.ID]uint32{}, ended: map[zre.ID]ending{}, services: servicesSeen{begun: map[string]int{}},
+		lives: map[zre.ID]uint32{}, ended: map[zre.ID]ending{},
 		suite: check.New(check.Config{Sync: true, Violations: 1}), digest: newDigest(), watch: watch,
 	}
 	w.report.begin(sc)

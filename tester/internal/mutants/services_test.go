@@ -6,17 +6,17 @@ package mutants
 var serviceMutants = []scripted{
 	{
 		"service-resends", "without idempotent, no request reaches two handlers", "internal/service/engine/Engine.afterExit",
-		`if !a.Idempotent {`, `if false {`, "tester.TestServiceWorlds",
+		`if !a.Idempotent {`, `if false {`, "internal/service/engine.TestScripts",
 	}, {
 		"service-stop-ignored", "STOP and EXIT cancel the call's handler", "internal/service/engine/Engine.cancel",
 		`case running:
-		fx.Cancel = append(fx.Cancel, r)`, `case running:`, "tester.TestServiceWorlds",
+		fx.Cancel = append(fx.Cancel, r)`, `case running:`, "internal/service/engine.TestScripts",
 	}, {
 		"service-place-lost", "a finished call frees its slot", "internal/service/engine/Engine.releaseSlot",
-		`count(-1)`, ``, "tester.TestServiceWorlds",
+		`count(-1)`, ``, "internal/service/engine.TestScripts",
 	}, {
 		"service-credit-ignored", "a caller buffers at most its credit plus one PART", "internal/service/engine/Answer.Next",
-		`credit -= int64(len(msg))`, ``, "tester.TestServiceWorlds",
+		`credit -= int64(len(msg))`, ``, "internal/service/engine.TestScripts",
 	}, {
 		"service-leave-all", "LEAVE concerns one instance", "internal/service/engine/Engine.Left",
 		`instances = slices.Delete(instances, i, i+1)`, `instances = nil`, "internal/service/engine.TestScripts",
@@ -24,7 +24,7 @@ var serviceMutants = []scripted{
 		"service-answer-kept", "an idle engine holds no state", "internal/service/engine/Engine.drop",
 		`if !a.callerGone {
 		delete(answers, id)
-		}`, ``, "tester.TestServiceWorlds",
+		}`, ``, "internal/service/engine.TestScripts",
 	}, {
 		"service-key-late", "a key runs once", "internal/service/engine/Engine.newRun",
 		`keys[…] = r`, ``, "internal/service/engine.TestScripts",

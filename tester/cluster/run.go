@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
@@ -118,19 +117,8 @@ func (s *testbed) quiesce(ctx context.Context) error {
 			}
 		}
 	}
-	last, since := s.ledger.Moment(), time.Now()
-	late := time.Now().Add(quiesceTimeout)
-	for time.Since(since) < quietTime {
-		if err := clock.Sleep(ctx, 20*time.Millisecond); err != nil {
-			return err
-		}
-		if m := s.ledger.Moment(); m != last {
-			last = m
-			since = time.Now()
-		}
-		if time.Now().After(late) {
-			return errors.New("the nodes did not stop sending messages")
-		}
+	if err := s.ledger.AwaitQuiet(ctx, quiesceTimeout); err != nil {
+		return err
 	}
 	if !s.separateMeshes {
 		s.ledger.Mark(history.Quiet, "")
@@ -138,10 +126,7 @@ func (s *testbed) quiesce(ctx context.Context) error {
 	return nil
 }
 
-const (
-	quiesceTimeout = 30 * time.Second
-	quietTime      = time.Second // after this time without a message, all have arrived
-)
+const quiesceTimeout = 30 * time.Second
 
 // leave stops all processes gracefully and at the same time.
 func (s *testbed) leave() error {

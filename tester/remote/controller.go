@@ -41,7 +41,6 @@ type Config struct {
 const (
 	defaultWait = 30 * time.Second
 	askTimeout  = 30 * time.Second
-	quietTime   = time.Second // after this time without a message, all have arrived
 )
 
 // ErrNoAgents is matched by the error of a Run that did not find enough agents.
@@ -299,18 +298,8 @@ func (c *controller) quiesce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	last, since, late := c.ledger.Moment(), time.Now(), time.Now().Add(askTimeout)
-	for time.Since(since) < quietTime {
-		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
-			return err
-		}
-		if m := c.ledger.Moment(); m != last {
-			last = m
-			since = time.Now()
-		}
-		if time.Now().After(late) {
-			return errors.New("the nodes did not stop sending messages")
-		}
+	if err := c.ledger.AwaitQuiet(ctx, askTimeout); err != nil {
+		return err
 	}
 	c.ledger.Mark(history.Quiet, "")
 	// The nodes are stopped next. Within the error of an agent's clock, that could seem to precede the mark.

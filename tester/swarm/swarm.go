@@ -28,7 +28,6 @@ const (
 
 const (
 	defaultSettle    = 3 * time.Second
-	quietTime        = time.Second // after this time without a message, all have arrived
 	askTimeout       = 30 * time.Second
 	progressInterval = 10 * time.Second
 )
@@ -152,16 +151,8 @@ func (s *swarm) quiesce(ctx context.Context) error {
 			return err
 		}
 	}
-	last, since := s.ledger.Moment(), time.Now()
-	_, err = s.await(ctx, askTimeout, func(m tally.Moment) bool {
-		if m != last {
-			last = m
-			since = time.Now()
-		}
-		return time.Since(since) >= quietTime
-	})
-	if err != nil {
-		return fmt.Errorf("the nodes did not stop sending messages: %w", err)
+	if err := s.ledger.AwaitQuiet(ctx, askTimeout); err != nil {
+		return err
 	}
 	s.ledger.Mark(history.Quiet, "")
 	return nil

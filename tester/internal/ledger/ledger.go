@@ -4,6 +4,8 @@
 package ledger
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/check"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -163,6 +166,27 @@ func (l *Ledger) Moment() tally.Moment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.tally.Moment()
+}
+
+// AwaitQuiet waits until the Moment has not changed for a second, so that all messages have arrived. It returns an
+// error if that takes longer than timeout.
+func (l *Ledger) AwaitQuiet(ctx context.Context, timeout time.Duration) error {
+	const quietTime, pollInterval = time.Second, 20 * time.Millisecond
+	began := time.Now()
+	last, changed := l.Moment(), began
+	for time.Since(changed) < quietTime {
+		if err := clock.Sleep(ctx, pollInterval); err != nil {
+			return err
+		}
+		if m := l.Moment(); m != last {
+			last = m
+			changed = time.Now()
+		}
+		if time.Since(began) > timeout {
+			return errors.New("the nodes did not stop sending messages")
+		}
+	}
+	return nil
 }
 
 // Result is the outcome of a history.

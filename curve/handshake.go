@@ -36,12 +36,6 @@ const (
 // version is 1.0. RFC 26, "The HELLO Command".
 var version = [versionSize]byte{1, 0}
 
-// MaxCommand returns the size of the largest handshake command, including its name, for the given number
-// of metadata bytes.
-func MaxCommand(metadata int) int {
-	return 1 + len(CmdInitiate) + initiateSize + metadata
-}
-
 // handshakeErr returns the error for an invalid command from the peer. why must not quote its content.
 func handshakeErr(cmd, why string) error {
 	return fmt.Errorf("%w: %s: %s", ErrHandshake, cmd, why)

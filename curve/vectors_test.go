@@ -117,8 +117,8 @@ func TestHandshakeOfTheVectors(t *testing.T) {
 		t.Fatal(err)
 	}
 	same(t, "INITIATE", initiate, data(t, vectorInitiate))
-	if got, want := MaxCommand(len(unhex(t, metaDealerHex))), len(unhex(t, vectorInitiate)); got != want {
-		t.Errorf("MaxCommand is %d, INITIATE has %d bytes", got, want)
+	if got, want := 1+len(CmdInitiate)+initiateSize+len(unhex(t, metaDealerHex)), len(unhex(t, vectorInitiate)); got != want {
+		t.Errorf("initiateSize gives %d bytes, but INITIATE has %d", got, want)
 	}
 	who, metadata, err := server.Initiate(initiate)
 	if err != nil {

@@ -71,7 +71,7 @@ func FuzzHeaders(f *testing.F) {
 		var rest []byte
 		var err error
 		bound := allocationBound(len(packed))
-		if n := hosttest.Allocated(bound, func() { h, rest, err = ParseHeaders(packed, Limits{}) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { h, rest, err = parseHeaders(packed, Limits{}) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(packed), n, bound)
 		}
 		if err != nil {

@@ -16,17 +16,6 @@ func AppendHeaders(dst []byte, h Headers) []byte {
 	return dst
 }
 
-// ParseHeaders reads a packed hash and returns the remaining bytes. Pairs keep their order, and
-// names may repeat. An error matches ErrMalformed.
-func ParseHeaders(b []byte, limits Limits) (h Headers, rest []byte, err error) {
-	c := cursor{Rest: b}
-	h = c.headers(limits.WithDefaults())
-	if c.Err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrMalformed, c.Err)
-	}
-	return h, c.Rest, nil
-}
-
 func (c *cursor) headers(limits Limits) Headers {
 	n := c.count("headers", 5, limits.Headers)
 	if n == 0 {

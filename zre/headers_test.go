@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 )
@@ -18,7 +19,7 @@ func TestPackedHeaders(t *testing.T) {
 		{"00000002" + "0141" + "0000000131" + "0141" + "0000000132", Headers{{"A", "1"}, {"A", "2"}}},
 	} {
 		b, _ := hex.DecodeString(c.packed)
-		got, rest, err := ParseHeaders(append(b, "rest"...), Limits{})
+		got, rest, err := parseHeaders(append(b, "rest"...), Limits{})
 		if err != nil || !slices.Equal(got, c.want) || string(rest) != "rest" {
 			t.Errorf("%s: %v, rest %q, %v; want %v", c.packed, got, rest, err, c.want)
 		}
@@ -34,7 +35,7 @@ func TestPackedHeaders(t *testing.T) {
 func TestPackedHeadersRefuseEveryTruncation(t *testing.T) {
 	whole := AppendHeaders(nil, Headers{{"X-ROLE", "worker"}, {"X-EMPTY", ""}})
 	for n := range whole {
-		h, rest, err := ParseHeaders(whole[:n], Limits{})
+		h, rest, err := parseHeaders(whole[:n], Limits{})
 		if !errors.Is(err, ErrMalformed) || h != nil || rest != nil {
 			t.Errorf("cut to %d bytes: %v, %q, %v; want only ErrMalformed", n, h, rest, err)
 		}
@@ -49,4 +50,15 @@ func TestGetReturnsTheFirst(t *testing.T) {
 	if v, ok := h.Get("a"); v != "" || ok {
 		t.Errorf("a is %q, %v; want nothing", v, ok)
 	}
+}
+
+// parseHeaders reads a packed hash and returns the remaining bytes. Pairs keep their order, and
+// names may repeat. An error matches ErrMalformed.
+func parseHeaders(b []byte, limits Limits) (h Headers, rest []byte, err error) {
+	c := cursor{Rest: b}
+	h = c.headers(limits.WithDefaults())
+	if c.Err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrMalformed, c.Err)
+	}
+	return h, c.Rest, nil
 }

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 
@@ -101,25 +100,4 @@ func (d *Decoder) decode(b []byte, v any) (rest []byte, err error) {
 		return b, fmt.Errorf("%w: %w: run the test again for an intact trace", ErrFormat, err)
 	}
 	return b[size:], nil
-}
-
-// Each calls do with every record of a complete history. The record is reused between calls. Each
-// stops at the first error, which is an error from do, ErrFormat, or ErrCut if the last record is
-// incomplete.
-func Each(b []byte, do func(*Record) error) error {
-	var d Decoder
-	b, err := d.Header(b)
-	var r Record
-	for err == nil && len(b) > 0 {
-		if b, err = d.Next(b, &r); err == nil {
-			err = do(&r)
-		}
-	}
-	return err
-}
-
-// Is reports whether b starts with the header of a history.
-func Is(b []byte) bool {
-	head := AppendHeader(nil)
-	return len(b) >= len(head) && bytes.Equal(b[:len(head)], head)
 }

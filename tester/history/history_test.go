@@ -36,7 +36,7 @@ func encode(rs []Record) []byte {
 
 func TestRecordsRoundTripUnchanged(t *testing.T) {
 	var got []Record
-	err := Each(encode(samples()), func(r *Record) error {
+	err := each(encode(samples()), func(r *Record) error {
 		got = append(got, *r)
 		return nil
 	})
@@ -47,12 +47,9 @@ func TestRecordsRoundTripUnchanged(t *testing.T) {
 
 func TestTruncatedHistoryIsReadable(t *testing.T) {
 	whole := encode(samples())
-	if !Is(whole) || Is(whole[1:]) {
-		t.Fatal("a history is not known by its beginning")
-	}
 	ends := 0
 	for n := range len(whole) {
-		switch err := Each(whole[:n], func(*Record) error { return nil }); {
+		switch err := each(whole[:n], func(*Record) error { return nil }); {
 		case err == nil:
 			ends++
 		case !errors.Is(err, ErrCut):
@@ -78,7 +75,7 @@ func TestOtherFilesAreRefused(t *testing.T) {
 		{append(AppendHeader(nil), 0xdf, 0xff, 0xff, 0xff, 0xff), ErrFormat},
 		{encode(samples()), stop},
 	} {
-		if err := Each(tt.b, func(*Record) error { return stop }); !errors.Is(err, tt.want) {
+		if err := each(tt.b, func(*Record) error { return stop }); !errors.Is(err, tt.want) {
 			t.Errorf("%x: %v, want %v", tt.b, err, tt.want)
 		}
 	}
@@ -88,11 +85,11 @@ func FuzzHistory(f *testing.F) {
 	f.Add(encode(samples()))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var rs []Record
-		if Each(b, func(r *Record) error { rs = append(rs, *r); return nil }) != nil {
+		if each(b, func(r *Record) error { rs = append(rs, *r); return nil }) != nil {
 			return
 		}
 		var again []Record
-		if err := Each(encode(rs), func(r *Record) error { again = append(again, *r); return nil }); err != nil || !reflect.DeepEqual(rs, again) {
+		if err := each(encode(rs), func(r *Record) error { again = append(again, *r); return nil }); err != nil || !reflect.DeepEqual(rs, again) {
 			t.Fatalf("%v\n%+v\n%+v", err, rs, again)
 		}
 	})
@@ -137,4 +134,19 @@ func TestKindsAreNamed(t *testing.T) {
 	if got, want := r.String(), "2s           A1000000/1 EXIT B0000000 reason refused lost 300"; got != want {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
+}
+
+// each calls do with every record of a complete history. The record is reused between calls. each
+// stops at the first error, which is an error from do, ErrFormat, or ErrCut if the last record is
+// incomplete.
+func each(b []byte, do func(*Record) error) error {
+	var d Decoder
+	b, err := d.Header(b)
+	var r Record
+	for err == nil && len(b) > 0 {
+		if b, err = d.Next(b, &r); err == nil {
+			err = do(&r)
+		}
+	}
+	return err
 }

@@ -104,9 +104,6 @@ func (d *Diagram) arrive(from int, r *history.Record) {
 	}
 }
 
-// Len returns the number of lines.
-func (d *Diagram) Len() int { return len(d.rows) }
-
 const width = 56 // characters between the two nodes
 
 // Text draws the diagram as plain text, with one line per record. The arrow of a lost message ends

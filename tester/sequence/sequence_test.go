@@ -71,7 +71,7 @@ func TestDiagramsAreBounded(t *testing.T) {
 	for range maxRows + 5 {
 		d.Take(&history.Record{Kind: history.Fault, Text: "again"})
 	}
-	if d.Len() != maxRows || !strings.HasSuffix(d.Text(), "\n5 more rows are omitted\n") {
-		t.Errorf("%d lines", d.Len())
+	if len(d.rows) != maxRows || !strings.HasSuffix(d.Text(), "\n5 more rows are omitted\n") {
+		t.Errorf("%d lines", len(d.rows))
 	}
 }

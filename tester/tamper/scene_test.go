@@ -26,7 +26,7 @@ import (
 // beacons and can send some.
 type scene struct {
 	run        *run
-	tape       proxy.Tape
+	tape       tape
 	repeat     atomic.Bool // true if bob's next message is to be repeated
 	alice, bob *actor
 	eve        *curve.Cert // a key pair of the attacker

@@ -55,7 +55,6 @@ type Reader struct {
 	dec  history.Decoder
 	buf  []byte // data that is not decoded yet
 	done bool   // true at the end of from
-	cut  int    // size of an incomplete record at the end
 }
 
 // NewReader reads the header of a history. Next then returns its records.
@@ -65,14 +64,10 @@ func NewReader(from io.Reader) (*Reader, error) {
 }
 
 // Next reads the next record into rec. It returns io.EOF after the last complete record, even if an
-// incomplete one follows, as happens when the writer is killed: see Cut.
+// incomplete one follows, as happens when the writer is killed.
 func (r *Reader) Next(rec *history.Record) error {
 	return r.decode(func(b []byte) ([]byte, error) { return r.dec.Next(b, rec) })
 }
-
-// Cut returns the size of the incomplete record at the end, once Next has returned
-// io.EOF.
-func (r *Reader) Cut() int { return r.cut }
 
 // decode reads data until one succeeds.
 func (r *Reader) decode(one func([]byte) ([]byte, error)) error {
@@ -85,7 +80,6 @@ func (r *Reader) decode(one func([]byte) ([]byte, error)) error {
 		case !errors.Is(err, history.ErrCut):
 			return err
 		case r.done:
-			r.cut = len(r.buf)
 			return io.EOF
 		}
 		if err := r.fill(); err != nil {

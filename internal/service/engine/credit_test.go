@@ -36,7 +36,7 @@ func TestCreditFollowsTheLink(t *testing.T) {
 			t.Errorf("%s: the credit is %d, want %d to %d", c.name, call.window, c.from, c.to)
 		}
 		e.Receive(now, enginetest.ID("BOB"), encode("DONE", nil, call.id))
-		if !e.Idle() {
+		if !e.isIdle() {
 			t.Errorf("%s: credit is left after the call", c.name)
 		}
 	}

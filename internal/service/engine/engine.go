@@ -352,23 +352,3 @@ func encode(verb string, body []byte, words ...string) []byte {
 	b := make([]byte, 0, size)
 	return wire.AppendBody(wire.AppendFirst(b, Magic, verb, words...), body)
 }
-
-// Idle reports whether the engine holds only offers and the answers stored for keys.
-func (e *Engine) Idle() bool {
-	for _, p := range e.peers { // in any order
-		if len(p.answers)+len(p.calls) > 0 || p.credit != 0 || p.extra != 0 {
-			return false
-		}
-	}
-	for _, s := range e.services { // in any order
-		if s.waiting.Len() > 0 {
-			return false
-		}
-	}
-	for _, o := range e.offers { // in any order
-		if o.running+len(o.queue)+len(o.answers)+len(o.shares.callers) > 0 || o.shares.answers.Total() != 0 {
-			return false
-		}
-	}
-	return e.waitingBytes.Total() == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
-}

@@ -85,7 +85,7 @@ func (s *script) presence(verb string, a *enginetest.Line) bool {
 	case "stop":
 		s.e.Stop()
 	case "idle":
-		s.line("%v", s.e.Idle())
+		s.line("%v", s.e.isIdle())
 	default:
 		return false
 	}
@@ -301,4 +301,24 @@ func (s *script) advance(c *Call) {
 		}
 		c.Ref = nil
 	}
+}
+
+// isIdle reports whether the engine holds only offers and the answers stored for keys.
+func (e *Engine) isIdle() bool {
+	for _, p := range e.peers {
+		if len(p.answers)+len(p.calls) > 0 || p.credit != 0 || p.extra != 0 {
+			return false
+		}
+	}
+	for _, s := range e.services {
+		if s.waiting.Len() > 0 {
+			return false
+		}
+	}
+	for _, o := range e.offers {
+		if o.running+len(o.queue)+len(o.answers)+len(o.shares.callers) > 0 || o.shares.answers.Total() != 0 {
+			return false
+		}
+	}
+	return e.waitingBytes.Total() == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
 }

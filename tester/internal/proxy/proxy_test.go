@@ -60,9 +60,17 @@ func dial(t *testing.T, p *Proxy) net.Conn {
 	return c
 }
 
-func TestTapeRecordsBothDirections(t *testing.T) {
-	var tape Tape
-	p := open(t, tape.Hands)
+// tap is a Wire that records what it passes.
+type tap struct{ hosttest.Buffer }
+
+func (w *tap) Pass(b []byte) (out []byte, end bool) {
+	w.Write(b)
+	return b, false
+}
+
+func TestWiresSeeBothDirections(t *testing.T) {
+	var there, back tap
+	p := open(t, func() (Wire, Wire) { return &there, &back })
 	if b, err := io.ReadAll(dial(t, p)); err != nil || len(b) > 0 {
 		t.Errorf("before it knows where to go: %q, %v", b, err)
 	}
@@ -79,14 +87,13 @@ func TestTapeRecordsBothDirections(t *testing.T) {
 		}
 		check.NoError(t, c.Close())
 	}
-	s := tape.Sessions()
-	if p.Sessions() != 2 || len(s) != 2 || string(s[0].There) != "one" || string(s[1].Back) != "twotwo" {
-		t.Errorf("%d sessions, recorded %q", p.Sessions(), s)
+	if p.Sessions() != 2 || there.String() != "onetwo" || back.String() != "oneonetwotwo" {
+		t.Errorf("%d sessions, recorded %q and %q", p.Sessions(), there.String(), back.String())
 	}
 }
 
 func TestCloseEndsConnections(t *testing.T) {
-	p, err := Listen(new(Tape).Hands)
+	p, err := Listen(func() (Wire, Wire) { return new(tap), new(tap) })
 	check.NoError(t, err)
 	p.To(echo(t))
 	c := dial(t, p)

@@ -1,28 +1,30 @@
-package proxy
+package tamper
 
 import (
 	"bytes"
 	"sync"
+
+	"github.com/zyremesh/go-zyre/tester/internal/proxy"
 )
 
-// maxTape is the largest number of bytes that a Tape keeps.
+// maxTape is the largest number of bytes that a tape keeps.
 const maxTape = 64 << 20
 
-// Tape records data without changing it. The zero value is empty.
-type Tape struct {
+// tape records data without changing it. The zero value is empty.
+type tape struct {
 	mu       sync.Mutex
-	sessions []*Session // guarded by mu
-	size     int        // guarded by mu
+	sessions []*recording // guarded by mu
+	size     int          // guarded by mu
 }
 
-// Session contains the data of one connection.
-type Session struct {
+// recording contains the data of one connection.
+type recording struct {
 	There, Back []byte // sent by the dialing side, and by the other
 }
 
 // Hands records every connection.
-func (t *Tape) Hands() (there, back Wire) {
-	s := &Session{}
+func (t *tape) Hands() (there, back proxy.Wire) {
+	s := &recording{}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.sessions = append(t.sessions, s)
@@ -31,23 +33,23 @@ func (t *Tape) Hands() (there, back Wire) {
 
 // Sessions returns the connections recorded so far, in the order in which they were
 // opened.
-func (t *Tape) Sessions() []Session {
+func (t *tape) Sessions() []recording {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	all := make([]Session, len(t.sessions))
+	all := make([]recording, len(t.sessions))
 	for i, s := range t.sessions {
-		all[i] = Session{bytes.Clone(s.There), bytes.Clone(s.Back)}
+		all[i] = recording{bytes.Clone(s.There), bytes.Clone(s.Back)}
 	}
 	return all
 }
 
 // tapeWriter records one direction.
 type tapeWriter struct {
-	t  *Tape
+	t  *tape
 	to *[]byte // guarded by t.mu
 }
 
-// Pass implements Wire.
+// Pass implements proxy.Wire.
 func (r tapeWriter) Pass(b []byte) ([]byte, bool) {
 	r.t.mu.Lock()
 	defer r.t.mu.Unlock()

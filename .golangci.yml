@@ -60,7 +60,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/roster$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/chat$, desc: put what layers share into internal}
-        # The chat's protocol reaches the mesh through the public packages. The others only store files, fold text, sort,
+        # The chat's protocol reaches the mesh through the public packages. The others only store files, fold text, sort, count,
         # wait, or have its name. Package chat, which wraps it, also needs hooks, and is not covered by this rule.
         chat:
           files: ["**/internal/talk/*.go", "**/internal/talk/{attachments,history,model,outbox,people}/*.go", "!$test"]
@@ -92,6 +92,7 @@ linters:
             - github.com/zyremesh/go-zyre/internal/disk/jsonfile$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
             - github.com/zyremesh/go-zyre/internal/disk/tempdir$
+            - github.com/zyremesh/go-zyre/internal/fairshare$
             - github.com/zyremesh/go-zyre/internal/goroutine$
             - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/order$

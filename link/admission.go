@@ -7,14 +7,15 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // handshake is an accepted connection whose handshake is in progress.
 type handshake struct {
 	netConn net.Conn
-	accept  func(*Conn) // receives the connection if the handshake succeeds
-	network netip.Addr  // the key under which the remote address is counted
+	accept  func(*Conn)     // receives the connection if the handshake succeeds
+	network fairshare.Owner // the key under which the remote address is counted
 
 	// Guarded by admission.mu.
 	since   time.Time // when the handshake was admitted
@@ -29,25 +30,20 @@ type handshake struct {
 type admission struct {
 	limits Limits
 
-	mu          sync.Mutex
-	closed      bool               // the Listener is closed, so nothing is admitted
-	handshakes  []*handshake       // the oldest first
-	queued      int                // surplus connections that wait for a handshake of their network
-	connsByAddr map[netip.Addr]int // established connections by network; has no zero counts
-	conns       int                // sum of connsByAddr
+	mu         sync.Mutex
+	closed     bool             // the Listener is closed, so nothing is admitted
+	handshakes []*handshake     // the oldest first
+	queued     int              // surplus connections that wait for a handshake of their network
+	conns      fairshare.Ledger // established connections by network
 }
 
 // networkOf returns the value under which an address is counted: the address itself for IPv4, and
 // its /64 network for IPv6, where one host can use any address in the network.
-func networkOf(addr netip.Addr) netip.Addr {
-	if !addr.Is6() {
-		return addr
+func networkOf(addr netip.Addr) fairshare.Owner {
+	if network, err := addr.Prefix(64); addr.Is6() && err == nil {
+		addr = network.Addr().WithZone(addr.Zone())
 	}
-	network, err := addr.Prefix(64)
-	if err != nil {
-		return addr
-	}
-	return network.Addr().WithZone(addr.Zone())
+	return fairshare.Owner(addr.String())
 }
 
 // admit starts the handshake of v, which fails immediately if the Listener is closed. It returns a
@@ -123,37 +119,32 @@ func (d *admission) finish(v *handshake) (evicted bool) {
 
 // acquire counts a connection that has finished its handshake. It reports false if there
 // are too many.
-func (d *admission) acquire(network netip.Addr) bool {
+func (d *admission) acquire(network fairshare.Owner) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.closed || d.fullLocked(network) {
 		return false
 	}
-	d.connsByAddr[network]++
-	d.conns++
+	d.conns.Add(network, 1)
 	return true
 }
 
 // release undoes acquire.
-func (d *admission) release(network netip.Addr) {
+func (d *admission) release(network fairshare.Owner) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.conns--
-	d.connsByAddr[network]--
-	if d.connsByAddr[network] == 0 {
-		delete(d.connsByAddr, network)
-	}
+	d.conns.Add(network, -1)
 }
 
 // full reports whether acquire would refuse a connection, so that its handshake is useless.
-func (d *admission) full(network netip.Addr) bool {
+func (d *admission) full(network fairshare.Owner) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.fullLocked(network)
 }
 
-func (d *admission) fullLocked(network netip.Addr) bool {
-	return d.conns >= d.limits.Conns || d.connsByAddr[network] >= d.limits.ConnsPerAddr
+func (d *admission) fullLocked(network fairshare.Owner) bool {
+	return int(d.conns.Total()) >= d.limits.Conns || int(d.conns.Held(network)) >= d.limits.ConnsPerAddr
 }
 
 // close rejects new connections and aborts all handshakes.
@@ -180,5 +171,5 @@ func (d *admission) remotes() (list []netip.AddrPort) {
 func (d *admission) present() (handshakes, conns int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return len(d.handshakes), d.conns
+	return len(d.handshakes), int(d.conns.Total())
 }

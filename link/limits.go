@@ -89,8 +89,9 @@ const (
 	// largeFrame is the size of a body, in bytes, from which an incomplete frame gets
 	// memory of its own. Its rest is read directly into that.
 	largeFrame = 16 << 10
-	// minBody is the size of the smallest pooled buffer for such a frame, in bytes: see bodies.
-	minBody = 32 << 10
+	// minBody and maxPooledBody are the sizes of the smallest and largest pooled buffers for such a frame, in bytes.
+	minBody       = 32 << 10
+	maxPooledBody = 1 << 20
 	// readAhead is how much is read after a large frame at first, in bytes. Another large
 	// frame often follows, and this part of it has to be copied.
 	readAhead = 512

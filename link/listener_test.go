@@ -199,11 +199,8 @@ func TestConnsAreLimitedAndReleased(t *testing.T) {
 }
 
 func TestAdmissionCountsByAddress(t *testing.T) {
-	near, far := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("2001:db8::1")
-	d := admission{
-		limits:      Limits{HalfOpen: 5, HalfOpenPerAddr: 2, Conns: 3, ConnsPerAddr: 2},
-		connsByAddr: map[netip.Addr]int{},
-	}
+	near, far := networkOf(netip.MustParseAddr("192.0.2.1")), networkOf(netip.MustParseAddr("2001:db8::1"))
+	d := admission{limits: Limits{HalfOpen: 5, HalfOpenPerAddr: 2, Conns: 3, ConnsPerAddr: 2}}
 	enter := func(v *handshake) *handshake {
 		out, wait := d.admit(v)
 		if wait > 0 {
@@ -220,7 +217,7 @@ func TestAdmissionCountsByAddress(t *testing.T) {
 		t.Errorf("%+v was pushed out, not the oldest of that address", out)
 	}
 	for i := range 3 {
-		out := enter(&handshake{network: netip.AddrFrom4([4]byte{198, 51, 100, byte(i)})})
+		out := enter(&handshake{network: networkOf(netip.AddrFrom4([4]byte{198, 51, 100, byte(i)}))})
 		if i < 2 && out != nil || i == 2 && out != first {
 			t.Errorf("newcomer %d pushed out %+v", i, out)
 		}
@@ -242,8 +239,8 @@ func TestAdmissionCountsByAddress(t *testing.T) {
 	}
 	d.release(near)
 	d.release(near)
-	if !d.acquire(far) || len(d.connsByAddr) != 1 {
-		t.Errorf("after two have left: %v", d.connsByAddr)
+	if !d.acquire(far) || d.conns.Held(near) != 0 || d.conns.Total() != 2 {
+		t.Errorf("after two have left: %+v", d.conns)
 	}
 }
 
@@ -253,7 +250,7 @@ func TestSurplusOfOneAddressDoesNotStopAccepting(t *testing.T) {
 	h.admission.mu.Lock() // no handshake times out
 	for range 3 {
 		h.admission.handshakes = append(h.admission.handshakes, &handshake{
-			netConn: h.knock(t), network: netip.MustParseAddr("127.0.0.1"), since: time.Now().Add(time.Hour),
+			netConn: h.knock(t), network: networkOf(netip.MustParseAddr("127.0.0.1")), since: time.Now().Add(time.Hour),
 		})
 	}
 	h.admission.mu.Unlock()
@@ -283,11 +280,11 @@ func TestNetworkOf(t *testing.T) {
 		"fe80::1%eth0":         "fe80::%eth0",
 		"::1":                  "::",
 	} {
-		if got := networkOf(netip.MustParseAddr(addr)).String(); got != want {
+		if got := string(networkOf(netip.MustParseAddr(addr))); got != want {
 			t.Errorf("%s counts as %s, want %s", addr, got, want)
 		}
 	}
-	if networkOf(netip.Addr{}) != (netip.Addr{}) {
+	if string(networkOf(netip.Addr{})) != (netip.Addr{}).String() {
 		t.Error("a connection that is not TCP has a network")
 	}
 }

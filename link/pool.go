@@ -3,7 +3,8 @@ package link
 import (
 	"math/bits"
 	"sync"
-	"unsafe"
+
+	"github.com/zyremesh/go-zyre/internal/transport/bufpool"
 )
 
 // readBuf is the memory that a reader borrows while there is something to read.
@@ -20,36 +21,21 @@ var (
 func getReadBuf() *readBuf   { return readBufs.Get().(*readBuf) }
 func putReadBuf(in *readBuf) { readBufs.Put(in) }
 
-// bodies holds memory for large frames, as pointers to the first byte. Each in bodies[i] has
-// minBody<<i bytes.
-var bodies [6]sync.Pool
-
-// bodyPool returns the pool for frames of n bytes, and the size of its memory, which is less
-// than twice n. It returns nil if there is no pool for them.
-func bodyPool(n int) (pool *sync.Pool, size int) {
-	i := bits.Len(uint(n-1) / minBody)
-	if n <= minBody/2 || i >= len(bodies) {
-		return nil, 0
-	}
-	return &bodies[i], minBody << i
-}
+// isPooled reports whether the memory for a frame of n bytes is recycled.
+func isPooled(n int) bool { return minBody/2 < n && n <= maxPooledBody }
 
 // newBody returns an empty buffer for a frame of n bytes, or for its first n bytes.
 func newBody(n int) []byte {
-	pool, size := bodyPool(n)
-	if pool == nil {
+	if !isPooled(n) {
 		return make([]byte, 0, n)
 	}
-	if p, ok := pool.Get().(*byte); ok {
-		return unsafe.Slice(p, size)[:0]
-	}
-	return make([]byte, 0, size)
+	return bufpool.Get(1 << bits.Len(uint(n-1))) // With few sizes, a free buffer fits more often.
 }
 
-// freeBody returns a buffer of newBody to its pool, if it has one.
+// freeBody recycles a buffer of newBody.
 func freeBody(b []byte) {
-	if pool, size := bodyPool(cap(b)); pool != nil && cap(b) == size {
-		pool.Put(unsafe.SliceData(b))
+	if isPooled(cap(b)) {
+		bufpool.Put(b)
 	}
 }
 

@@ -1,5 +1,7 @@
 package backlog
 
+import "github.com/zyremesh/go-zyre/internal/transport/bufpool"
+
 const (
 	// minBody is the content size, in bytes, from which a message gets a Body. Smaller content is copied
 	// into the Log of each recipient, which is as fast, and lets many messages share one write.
@@ -30,7 +32,7 @@ func NewBody(content [][]byte, size int) *Body {
 	}
 	first := content[prefix]
 	rest := content[prefix+1:]
-	buf := append(newBuffer(len(first)+encodedSize(rest)), first...)
+	buf := append(bufpool.Get(len(first)+encodedSize(rest)), first...)
 	b := bodies.Get().(*Body)
 	*b = Body{buf: appendFrames(buf, rest, false), prefix: prefix}
 	return b
@@ -40,7 +42,7 @@ func NewBody(content [][]byte, size int) *Body {
 func (b *Body) release() {
 	b.users--
 	if b.users == 0 {
-		freeBuffer(b.buf)
+		bufpool.Put(b.buf)
 		*b = Body{}
 		bodies.Put(b)
 	}

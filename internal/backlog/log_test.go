@@ -152,13 +152,3 @@ func TestBodyLivesUntilItsLastUserIsDone(t *testing.T) {
 		t.Error("the slow recipient's message has changed")
 	}
 }
-
-func TestBuffersWasteLittle(t *testing.T) {
-	for n := 1; n < 3<<maxBufferBits; n += 1 + n/37 {
-		pool, size := poolFor(n)
-		again, _ := poolFor(size)
-		if size < n || size > max(n+n/8, 1<<minBufferBits) || again != pool {
-			t.Fatalf("%d bytes get a buffer of %d, which returns to the same pool: %v", n, size, again == pool)
-		}
-	}
-}

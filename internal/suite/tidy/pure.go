@@ -38,6 +38,7 @@ var pure = map[string][]string{
 	"internal/talk/retention":     nil,
 	"internal/text/errtext":       nil,
 	"internal/topic":              nil,
+	"internal/transport/bufpool":  {"bufpool.go"}, // recycles memory, which has no visible effect
 	"internal/transport/loopback": nil,
 	"internal/transport/preamble": nil,
 	"internal/transport/zone":     nil,

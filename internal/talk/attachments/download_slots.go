@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -21,26 +22,26 @@ type Budget struct {
 	Node zyre.ID
 }
 
+func (b Budget) owner() fairshare.Owner { return fairshare.Owner(append(b.Key[:], b.Node[:]...)) }
+
 // downloadSlots count the running downloads.
 type downloadSlots struct {
-	mu       sync.Mutex
-	total    int
-	bySender map[Budget]int
-	freed    chan struct{} // closed and replaced by release
+	mu      sync.Mutex
+	running fairshare.Ledger
+	freed   chan struct{} // closed and replaced by release
 }
 
 func newDownloadSlots() *downloadSlots {
-	return &downloadSlots{bySender: map[Budget]int{}, freed: make(chan struct{})}
+	return &downloadSlots{freed: make(chan struct{})}
 }
 
 // acquire waits for a slot until ctx ends.
 func (s *downloadSlots) acquire(ctx context.Context, sender Budget) error {
 	for {
 		s.mu.Lock()
-		isFree := s.total < maxDownloads && s.bySender[sender] < maxSenderDownloads
+		isFree := s.running.Total() < maxDownloads && s.running.Held(sender.owner()) < maxSenderDownloads
 		if isFree {
-			s.total++
-			s.bySender[sender]++
+			s.running.Add(sender.owner(), 1)
 		}
 		freed := s.freed
 		s.mu.Unlock()
@@ -58,11 +59,7 @@ func (s *downloadSlots) acquire(ctx context.Context, sender Budget) error {
 func (s *downloadSlots) release(sender Budget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.total--
-	s.bySender[sender]--
-	if s.bySender[sender] == 0 {
-		delete(s.bySender, sender)
-	}
+	s.running.Add(sender.owner(), -1)
 	close(s.freed)
 	s.freed = make(chan struct{})
 }

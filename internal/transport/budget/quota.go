@@ -16,9 +16,8 @@ func MayTake(held, guaranteed, free int) bool {
 // Quota counts the units of a resource, and divides them by the rule of MayTake. The zero value is
 // ready, and safe for concurrent use.
 type Quota struct {
-	mu      sync.Mutex
-	total   int
-	byOwner map[fairshare.Owner]int
+	mu   sync.Mutex
+	held fairshare.Ledger
 }
 
 // Take counts one of limit units for owner. It reports false, and counts nothing, if owner may not
@@ -26,14 +25,10 @@ type Quota struct {
 func (q *Quota) Take(owner fairshare.Owner, guaranteed, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !MayTake(q.byOwner[owner], guaranteed, limit-q.total) {
+	if !MayTake(int(q.held.Held(owner)), guaranteed, limit-int(q.held.Total())) {
 		return false
 	}
-	if q.byOwner == nil {
-		q.byOwner = map[fairshare.Owner]int{}
-	}
-	q.total++
-	q.byOwner[owner]++
+	q.held.Add(owner, 1)
 	return true
 }
 
@@ -41,9 +36,5 @@ func (q *Quota) Take(owner fairshare.Owner, guaranteed, limit int) bool {
 func (q *Quota) Release(owner fairshare.Owner) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.total--
-	q.byOwner[owner]--
-	if q.byOwner[owner] == 0 {
-		delete(q.byOwner, owner)
-	}
+	q.held.Add(owner, -1)
 }

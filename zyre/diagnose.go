@@ -65,7 +65,7 @@ func (n *Node) Diagnose() Report {
 		s := &statics[i]
 		r.Static[i] = StaticReport{Endpoint: s.Endpoint, Peer: s.Peer, Greeted: s.Greeted, Own: s.Own, DialReport: n.dialReport(now, &s.Attempt)}
 	}
-	r.Findings = findings(n.evidence(&r, known, statics))
+	r.Findings = n.evidence(&r, known, statics).Findings()
 	return r
 }
 

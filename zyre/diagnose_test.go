@@ -152,7 +152,7 @@ func TestEvidenceClassifiesLocalRefusals(t *testing.T) {
 		failed := PeerReport{State: diagnosis.StateUnreachable, Error: cause.Error()}
 		r := Report{Beacon: BeaconReport{Port: -1}, Peers: []PeerReport{failed}}
 		known := []node.Known{{Attempt: node.Attempt{Err: fmt.Errorf("dial: %w", cause)}}}
-		first := findings(new(Node).evidence(&r, known, nil))[0]
+		first := new(Node).evidence(&r, known, nil).Findings()[0]
 		if first.Severity != Problem {
 			t.Errorf("%v: the severity is %s", cause, first.Severity)
 		}

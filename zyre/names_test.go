@@ -106,7 +106,7 @@ func TestOwnEndpointsAreNotAProblem(t *testing.T) {
 	r.Uptime = time.Hour
 	known := make([]node.Known, len(r.Peers))
 	statics := make([]node.KnownStatic, len(r.Static))
-	for _, f := range findings(n.evidence(&r, known, statics)) {
+	for _, f := range n.evidence(&r, known, statics).Findings() {
 		if f.Severity != Remark {
 			t.Errorf("found %+v", f)
 		}

@@ -1,6 +1,10 @@
 package zyre
 
-import "time"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
+)
 
 // Report is a snapshot that explains why peers can or cannot reach each other.
 // Node.Diagnose returns it, and zyre doctor prints it. Its JSON form is stable: fields
@@ -32,81 +36,79 @@ type Report struct {
 	Troubles []Trouble `json:"troubles"`
 }
 
-// Finding is a diagnosis, with advice on how to fix it.
-type Finding struct {
-	Severity Severity `json:"severity"`
-	// Code is a machine-readable name for the kind of finding. The codes are listed in
-	// docs/reference/findings.md.
-	Code      string `json:"code"`
-	Peer      ID     `json:"peer,omitzero"`
-	Interface string `json:"interface,omitempty"`
-	Text      string `json:"text"` // what is wrong
-	// Advice describes the fix. It may contain several paragraphs, separated by empty
-	// lines. Within a paragraph, every line after the first is a command.
-	Advice string `json:"advice,omitempty"`
-}
+// Finding is a diagnosis, with advice on how to fix it. Its fields are:
+//
+//	Severity  Severity
+//	// Code is a machine-readable name for the kind of finding. The codes are listed in
+//	// docs/reference/findings.md.
+//	Code      string
+//	Peer      ID
+//	Interface string
+//	Text      string   // what is wrong
+//	// Advice describes the fix. It may contain several paragraphs, separated by empty
+//	// lines. Within a paragraph, every line after the first is a command.
+//	Advice    string
+type Finding = diagnosis.Finding
 
 // Severity is the seriousness of a finding.
-type Severity string
+type Severity = diagnosis.Severity
 
 // The severities.
 const (
-	Problem Severity = "problem" // a peer cannot connect
-	Warning Severity = "warning" // something may not work as intended
-	Remark  Severity = "remark"  // informational only
+	Problem = diagnosis.Problem // "problem": a peer cannot connect
+	Warning = diagnosis.Warning // "warning": something may not work as intended
+	Remark  = diagnosis.Remark  // "remark": informational only
 )
 
-// BeaconReport is the state of beacons on all interfaces.
-type BeaconReport struct {
-	Port      int      `json:"port"`      // UDP port; negative: no beacons
-	Selector  string   `json:"selector"`  // the configured interface selector; empty: the default
-	Unmatched []string `json:"unmatched"` // terms of Selector that match no interface
-	Multicast string   `json:"multicast"` // the IPv6 group
-	// If Listening is false, Error contains the reason.
-	Listening bool   `json:"listening"`
-	Error     string `json:"error,omitempty"`
-	// ScanError is the error from listing this host's interfaces, or empty if that succeeded.
-	ScanError string `json:"scan_error,omitempty"`
+// BeaconReport is the state of beacons on all interfaces. Its fields are:
+//
+//	Port      int             // UDP port; negative: no beacons
+//	Selector  string          // the configured interface selector; empty: the default
+//	Unmatched []string        // terms of Selector that match no interface
+//	Multicast string          // the IPv6 group
+//	// If Listening is false, Error contains the reason.
+//	Listening bool
+//	Error     string
+//	// ScanError is the error from listing this host's interfaces, or empty if that succeeded.
+//	ScanError string
+//	Heard     uint64          // beacons of other nodes
+//	Foreign   []ForeignReport // datagrams that are not beacons, grouped by defect
+type BeaconReport = diagnosis.BeaconReport
 
-	Heard   uint64          `json:"heard"`   // beacons of other nodes
-	Foreign []ForeignReport `json:"foreign"` // datagrams that are not beacons, grouped by defect
-}
+// ForeignReport counts datagrams on the beacon port that are not beacons. Its fields are:
+//
+//	What     string
+//	Count    uint64
+//	LastFrom string
+//	Last     time.Time
+type ForeignReport = diagnosis.ForeignReport
 
-// ForeignReport counts datagrams on the beacon port that are not beacons.
-type ForeignReport struct {
-	What     string    `json:"what"`
-	Count    uint64    `json:"count"`
-	LastFrom string    `json:"last_from"`
-	Last     time.Time `json:"last"`
-}
-
-// InterfaceReport describes a network interface.
-type InterfaceReport struct {
-	Name      string          `json:"name"`
-	Index     int             `json:"index"`
-	Loopback  bool            `json:"loopback"`
-	Heard     uint64          `json:"heard"` // beacons of other nodes
-	LastHeard time.Time       `json:"last_heard,omitzero"`
-	Addresses []AddressReport `json:"addresses"`
-}
+// InterfaceReport describes a network interface. Its fields are:
+//
+//	Name      string
+//	Index     int
+//	Loopback  bool
+//	Heard     uint64          // beacons of other nodes
+//	LastHeard time.Time
+//	Addresses []AddressReport
+type InterfaceReport = diagnosis.InterfaceReport
 
 // AddressReport describes an address of an interface. An interface without
-// addresses gets one report, with an empty Address and the reason.
-type AddressReport struct {
-	Address string `json:"address"` // as a CIDR
-	Used    bool   `json:"used"`    // beacons are sent from it
-	Own     bool   `json:"own"`     // peers may reach this node at this address, and beacons from its subnet are accepted
-	Why     string `json:"why"`     // why it is used or not
-	To      string `json:"to,omitempty"`
-
-	Sent      uint64    `json:"sent"`
-	Failed    uint64    `json:"failed"`
-	Heard     uint64    `json:"heard"` // datagrams on the beacon port, including our own
-	LastSent  time.Time `json:"last_sent,omitzero"`
-	LastHeard time.Time `json:"last_heard,omitzero"`
-	Error     string    `json:"error,omitempty"` // error of the last failed send
-	ErrorAt   time.Time `json:"error_at,omitzero"`
-}
+// addresses gets one report, with an empty Address and the reason. Its fields are:
+//
+//	Address   string    // as a CIDR
+//	Used      bool      // beacons are sent from it
+//	Own       bool      // peers may reach this node at this address, and beacons from its subnet are accepted
+//	Why       string    // why it is used or not
+//	To        string
+//	Sent      uint64
+//	Failed    uint64
+//	Heard     uint64    // datagrams on the beacon port, including our own
+//	LastSent  time.Time
+//	LastHeard time.Time
+//	Error     string    // error of the last failed send
+//	ErrorAt   time.Time
+type AddressReport = diagnosis.AddressReport
 
 // PeerReport describes a peer, whether or not it is connected.
 type PeerReport struct {
@@ -171,64 +173,64 @@ type StaticReport struct {
 	DialReport
 }
 
-// HubReport describes a gossip hub that is listed in Config.GossipConnect.
-type HubReport struct {
-	Endpoint  string    `json:"endpoint"`
-	Connected bool      `json:"connected"`
-	Own       bool      `json:"own"`             // the endpoint is this node's own, so it is not dialed
-	Error     string    `json:"error,omitempty"` // why it is not connected
-	ErrorAt   time.Time `json:"error_at,omitzero"`
-}
+// HubReport describes a gossip hub that is listed in Config.GossipConnect. Its fields are:
+//
+//	Endpoint  string
+//	Connected bool
+//	Own       bool      // the endpoint is this node's own, so it is not dialed
+//	Error     string    // why it is not connected
+//	ErrorAt   time.Time
+type HubReport = diagnosis.HubReport
 
-// SwimReport is the state of SWIM.
-type SwimReport struct {
-	Address string       `json:"address"` // where members reach this node; empty without a network
-	Members int          `json:"members"` // including this node
-	Seeds   []SeedReport `json:"seeds"`   // in the order of SwimConfig.Seeds
-}
+// SwimReport is the state of SWIM. Its fields are:
+//
+//	Address string       // where members reach this node; empty without a network
+//	Members int          // including this node
+//	Seeds   []SeedReport // in the order of SwimConfig.Seeds
+type SwimReport = diagnosis.SwimReport
 
-// SeedReport describes the state of one seed in SwimConfig.Seeds.
-type SeedReport struct {
-	Seed     string    `json:"seed"`
-	Answered bool      `json:"answered"`        // true if it answered the last time
-	Error    string    `json:"error,omitempty"` // why it did not answer
-	ErrorAt  time.Time `json:"error_at,omitzero"`
-}
+// SeedReport describes the state of one seed in SwimConfig.Seeds. Its fields are:
+//
+//	Seed     string
+//	Answered bool      // true if it answered the last time
+//	Error    string    // why it did not answer
+//	ErrorAt  time.Time
+type SeedReport = diagnosis.SeedReport
 
-// InboxReport counts the connections that peers made to this node.
-type InboxReport struct {
-	Address string `json:"address"`
-	// FixedPorts is the port or range of Config.Listen; empty if the port is random.
-	FixedPorts string `json:"fixed_ports,omitempty"`
-	Accepted   uint64 `json:"accepted"`
-	// Refused connections, by reason: too many, no answer in time, another
-	// protocol, another security mechanism, an invalid identity, an interface
-	// that is not selected, and others.
-	Full         uint64 `json:"refused_full"`
-	TimedOut     uint64 `json:"refused_timeout"`
-	NotZMTP      uint64 `json:"refused_not_zmtp"`
-	Mechanism    uint64 `json:"refused_mechanism"`
-	Identity     uint64 `json:"refused_identity"`
-	Interface    uint64 `json:"refused_interface"`
-	Others       uint64 `json:"refused_others"`
-	OtherCluster uint64 `json:"refused_other_cluster"` // HELLOs from nodes of other clusters
-	AcceptErrors uint64 `json:"accept_errors"`
-}
+// InboxReport counts the connections that peers made to this node. Its fields are:
+//
+//	Address      string
+//	// FixedPorts is the port or range of Config.Listen; empty if the port is random.
+//	FixedPorts   string
+//	Accepted     uint64
+//	// Refused connections, by reason: too many, no answer in time, another
+//	// protocol, another security mechanism, an invalid identity, an interface
+//	// that is not selected, and others.
+//	Full         uint64
+//	TimedOut     uint64
+//	NotZMTP      uint64
+//	Mechanism    uint64
+//	Identity     uint64
+//	Interface    uint64
+//	Others       uint64
+//	OtherCluster uint64 // HELLOs from nodes of other clusters
+//	AcceptErrors uint64
+type InboxReport = diagnosis.InboxReport
 
 // ClockReport counts jumps of the wall clock, caused by system sleep or by setting the
-// clock.
-type ClockReport struct {
-	Jumps uint64        `json:"jumps"`
-	Last  time.Duration `json:"last_ns"`
-	At    time.Time     `json:"at,omitzero"`
-}
+// clock. Its fields are:
+//
+//	Jumps uint64
+//	Last  time.Duration
+//	At    time.Time
+type ClockReport = diagnosis.ClockReport
 
-// Trouble is a problem that the node has recorded, with the number of occurrences.
-type Trouble struct {
-	Peer  ID        `json:"peer,omitzero"`
-	Text  string    `json:"text"`
-	Info  string    `json:"info,omitempty"` // details of the last occurrence
-	Count uint64    `json:"count"`
-	First time.Time `json:"first"`
-	Last  time.Time `json:"last"`
-}
+// Trouble is a problem that the node has recorded, with the number of occurrences. Its fields are:
+//
+//	Peer  ID
+//	Text  string
+//	Info  string    // details of the last occurrence
+//	Count uint64
+//	First time.Time
+//	Last  time.Time
+type Trouble = diagnosis.Trouble

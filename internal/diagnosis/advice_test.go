@@ -23,7 +23,7 @@ func addPeer(r *Evidence, state string) *Peer {
 }
 
 func addUnplugged(r *Evidence) {
-	r.Interfaces = append(r.Interfaces, Interface{Name: "eth1", Addresses: []Address{{Address: "10.0.0.7/24", Why: netif.NoCarrier, Heard: 1}}})
+	r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "eth1", Addresses: []AddressReport{{Address: "10.0.0.7/24", Why: netif.NoCarrier, Heard: 1}}})
 }
 
 func makeAlone(r *Evidence) {
@@ -53,7 +53,7 @@ func causeFindings() []findingCase {
 		{LimitReached, Problem, func(r *Evidence) { addPeer(r, StateUnreachable).fail(preamble.Full) }, []string{"Limits.Relayed"}},
 		{findNobody, Warning, func(r *Evidence) {
 			makeAlone(r)
-			r.Interfaces = append(r.Interfaces, Interface{Name: "tap0", Addresses: []Address{{Why: "excluded by default: VPN"}}})
+			r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "tap0", Addresses: []AddressReport{{Why: "excluded by default: VPN"}}})
 		}, []string{"tap0"}},
 		{findCluster, Problem, func(r *Evidence) { r.Static = []Static{{Peer: addPeer(r, StateRefused).ID}} }, nil},
 		{findUnauthorized, Problem, func(r *Evidence) {
@@ -109,7 +109,7 @@ func TestAdviceOmitsWhatDoesNotApply(t *testing.T) {
 			r.Static = []Static{{Peer: zre.ID{1}}}
 		},
 		"select the interface": func(r *Evidence) {
-			r.Interfaces[0].Addresses = append(r.Interfaces[0].Addresses, Address{Address: "fe80::1/64", Heard: 1})
+			r.Interfaces[0].Addresses = append(r.Interfaces[0].Addresses, AddressReport{Address: "fe80::1/64", Heard: 1})
 		},
 		"a VPN has": func(r *Evidence) {
 			makeAlone(r)

@@ -59,7 +59,7 @@ func (r *Evidence) checkInterfaces() {
 }
 
 // checkAddress checks the beacons sent and received at one address.
-func (r *Evidence) checkAddress(i *Interface, a *Address) {
+func (r *Evidence) checkAddress(i *InterfaceReport, a *AddressReport) {
 	cannotSend := a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent)
 	switch {
 	case i.lacksCarrier(): // checkCarriers reports the cause
@@ -79,8 +79,8 @@ func (r *Evidence) checkAddress(i *Interface, a *Address) {
 }
 
 // unusedFix returns how to make the node use an address.
-func unusedFix(i *Interface, a *Address) string {
-	isPartlySelected := slices.ContainsFunc(i.Addresses, func(other Address) bool { return other.Own })
+func unusedFix(i *InterfaceReport, a *AddressReport) string {
+	isPartlySelected := slices.ContainsFunc(i.Addresses, func(other AddressReport) bool { return other.Own })
 	switch {
 	case a.Why == "down" || a.Why == "no address":
 		return "the interface must be up and have an address."
@@ -92,7 +92,7 @@ func unusedFix(i *Interface, a *Address) string {
 
 // ownBeaconsUnheard reports a firewall that drops beacons. A node that has connected through that
 // firewall works, so it gets only a remark.
-func (r *Evidence) ownBeaconsUnheard(i *Interface, a *Address) {
+func (r *Evidence) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 	f := Finding{Code: findOwnUnheard, Interface: i.Name}
 	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), but none was received there, not even this node's own: a firewall on this host drops UDP port %d.",
 		a.Sent, i.Name, a.Address, r.Beacon.Port)
@@ -178,7 +178,7 @@ func (r *Evidence) checkNoPeers() {
 
 // skippedInterfaces returns a sentence about the interfaces that the default selection excludes, or "".
 func (r *Evidence) skippedInterfaces() string {
-	isSkipped := func(a Address) bool { return strings.HasPrefix(a.Why, "excluded by default") }
+	isSkipped := func(a AddressReport) bool { return strings.HasPrefix(a.Why, "excluded by default") }
 	var names []string
 	for _, i := range r.Interfaces {
 		if slices.ContainsFunc(i.Addresses, isSkipped) {

@@ -8,8 +8,8 @@ import (
 )
 
 // lacksCarrier reports whether the node would use the interface, but it has no link.
-func (i *Interface) lacksCarrier() bool {
-	return slices.ContainsFunc(i.Addresses, func(a Address) bool { return a.Why == netif.NoCarrier })
+func (i *InterfaceReport) lacksCarrier() bool {
+	return slices.ContainsFunc(i.Addresses, func(a AddressReport) bool { return a.Why == netif.NoCarrier })
 }
 
 // checkCarriers reports the interfaces without a link that no other finding names.

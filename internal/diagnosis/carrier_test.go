@@ -11,7 +11,7 @@ func TestEachInterfaceWithoutCarrierIsReportedOnce(t *testing.T) {
 	r := healthy()
 	addUnplugged(&r)
 	addPeer(&r, StateUnreachable).source = ip("10.0.0.7") // routed through eth1
-	r.Interfaces = append(r.Interfaces, Interface{Name: "eth2", Addresses: []Address{{Address: "10.0.2.7/24", Why: netif.NoCarrier}}})
+	r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "eth2", Addresses: []AddressReport{{Address: "10.0.2.7/24", Why: netif.NoCarrier}}})
 	var got []string
 	for _, f := range r.Findings() {
 		if f.Code == NoCarrier {

@@ -25,14 +25,14 @@ type Evidence struct {
 	Endpoints  []string
 	Leaf       bool
 	Uptime     time.Duration
-	Beacon     Beacon
-	Interfaces []Interface
+	Beacon     BeaconReport
+	Interfaces []InterfaceReport
 	Peers      []Peer
 	Static     []Static
-	Hubs       []Hub
-	Swim       *Swim
-	Inbox      Inbox
-	Clock      Clock
+	Hubs       []HubReport
+	Swim       *SwimReport
+	Inbox      InboxReport
+	Clock      ClockReport
 	Troubles   []Trouble
 
 	Setup          Setup         // the node's security settings
@@ -43,26 +43,6 @@ type Evidence struct {
 	detours  []detour  // set by InspectRoutes
 	findings []Finding // the conclusions so far
 }
-
-// Finding is a conclusion of the rules: see zyre.Finding.
-type Finding struct {
-	Severity  Severity
-	Code      string
-	Peer      zre.ID
-	Interface string
-	Text      string
-	Advice    string
-}
-
-// Severity is the seriousness of a finding.
-type Severity string
-
-// The severities, with the values of zyre.Severity.
-const (
-	Problem Severity = "problem"
-	Warning Severity = "warning"
-	Remark  Severity = "remark"
-)
 
 // Peer is a peer, whether or not it is connected.
 type Peer struct {
@@ -110,103 +90,4 @@ type Static struct {
 	Own      bool
 	OfName   string // the host name that has resolved to Endpoint, if any
 	Dial
-}
-
-// Beacon is the state of beacons on all interfaces.
-type Beacon struct {
-	Port      int
-	Selector  string
-	Unmatched []string
-	Listening bool
-	Error     string
-	ScanError string
-	Heard     uint64
-	Foreign   []Foreign
-}
-
-// Interface is a network interface.
-type Interface struct {
-	Name      string
-	Loopback  bool
-	Addresses []Address
-}
-
-// Swim is the state of SWIM.
-type Swim struct {
-	Members int
-	Seeds   []Seed
-}
-
-// Address has the fields of zyre.AddressReport.
-type Address struct {
-	Address   string
-	Used      bool
-	Own       bool
-	Why       string
-	To        string
-	Sent      uint64
-	Failed    uint64
-	Heard     uint64
-	LastSent  time.Time
-	LastHeard time.Time
-	Error     string
-	ErrorAt   time.Time
-}
-
-// Foreign has the fields of zyre.ForeignReport.
-type Foreign struct {
-	What     string
-	Count    uint64
-	LastFrom string
-	Last     time.Time
-}
-
-// Hub has the fields of zyre.HubReport.
-type Hub struct {
-	Endpoint  string
-	Connected bool
-	Own       bool
-	Error     string
-	ErrorAt   time.Time
-}
-
-// Seed has the fields of zyre.SeedReport.
-type Seed struct {
-	Seed     string
-	Answered bool
-	Error    string
-	ErrorAt  time.Time
-}
-
-// Inbox has the fields of zyre.InboxReport.
-type Inbox struct {
-	Address      string
-	FixedPorts   string
-	Accepted     uint64
-	Full         uint64
-	TimedOut     uint64
-	NotZMTP      uint64
-	Mechanism    uint64
-	Identity     uint64
-	Interface    uint64
-	Others       uint64
-	OtherCluster uint64
-	AcceptErrors uint64
-}
-
-// Clock has the fields of zyre.ClockReport.
-type Clock struct {
-	Jumps uint64
-	Last  time.Duration
-	At    time.Time
-}
-
-// Trouble has the fields of zyre.Trouble.
-type Trouble struct {
-	Peer  zre.ID
-	Text  string
-	Info  string
-	Count uint64
-	First time.Time
-	Last  time.Time
 }

@@ -32,7 +32,7 @@ func (r *Evidence) deniedDial(p *Peer) (obstacle, bool) {
 }
 
 // deniedBeacons reports an address from which macOS does not let this program send beacons.
-func (r *Evidence) deniedBeacons(i *Interface, a *Address) {
+func (r *Evidence) deniedBeacons(i *InterfaceReport, a *AddressReport) {
 	r.add(Problem, Finding{Code: LocalNetwork, Interface: i.Name,
 		Text:   fmt.Sprintf("Beacons on %s (%s) fail with %q: %s.", i.Name, a.Address, noRoute, permissionCause),
 		Advice: "To reach other nodes, " + permissionFix})

@@ -31,8 +31,8 @@ func TestOnlyMacOSBlamesTheLocalNetworkPermission(t *testing.T) {
 		"loopback peer": {func(r *Evidence) { addPeer(r, "tcp://127.0.0.1:5000", failure) }, ""},
 		"other error":   {func(r *Evidence) { addPeer(r, "tcp://10.0.0.2:5000", "i/o timeout") }, ""},
 		"static peer":   {func(r *Evidence) { r.Static = []Static{{Error: failure}} }, findStatic},
-		"hub":           {func(r *Evidence) { r.Hubs = []Hub{{Error: failure}} }, findHub},
-		"seed":          {func(r *Evidence) { r.Swim = &Swim{Seeds: []Seed{{Error: failure}}} }, findSeed},
+		"hub":           {func(r *Evidence) { r.Hubs = []HubReport{{Error: failure}} }, findHub},
+		"seed":          {func(r *Evidence) { r.Swim = &SwimReport{Seeds: []SeedReport{{Error: failure}}} }, findSeed},
 	} {
 		for isMacOS, want := range map[bool]string{true: c.code, false: ""} {
 			t.Run(fmt.Sprintf("%s, macOS %v", name, isMacOS), func(t *testing.T) {

@@ -272,8 +272,8 @@ func (p *Peer) dialsUs() bool { return p.ReachesUs && p.In == node.Direct }
 
 // hearsBeaconsOn reports whether any beacon, even this node's own, has arrived on an interface.
 func (r *Evidence) hearsBeaconsOn(name string) bool {
-	hears := func(a Address) bool { return a.Used && a.Heard > 0 }
-	return slices.ContainsFunc(r.Interfaces, func(i Interface) bool { return i.Name == name && slices.ContainsFunc(i.Addresses, hears) })
+	hears := func(a AddressReport) bool { return a.Used && a.Heard > 0 }
+	return slices.ContainsFunc(r.Interfaces, func(i InterfaceReport) bool { return i.Name == name && slices.ContainsFunc(i.Addresses, hears) })
 }
 
 // obstacle describes a detour to one host.

@@ -30,7 +30,7 @@ func (p *Peer) moveTo(endpoint string) {
 }
 
 func addVPN(r *Evidence, address string) {
-	r.Interfaces = append(r.Interfaces, Interface{Name: "wg0", Addresses: []Address{{Address: address}}})
+	r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "wg0", Addresses: []AddressReport{{Address: address}}})
 }
 
 func firewallCases() []pathCase {
@@ -146,7 +146,7 @@ func TestCapturedSubnetWithoutPeers(t *testing.T) {
 		r.Peers, r.Beacon.Heard = nil, 0
 		addVPN(&r, "100.64.0.1/24")
 		// A second interface in the same LAN is not a VPN.
-		r.Interfaces = append(r.Interfaces, Interface{Name: "wlan0", Addresses: []Address{{Address: "10.0.0.7/24", Own: true}}})
+		r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "wlan0", Addresses: []AddressReport{{Address: "10.0.0.7/24", Own: true}}})
 		r.detours = r.findDetours(func(netip.Addr) netip.Addr { return ip(source) })
 		r.evaluate()
 		if len(r.findings) != 1 || r.findings[0].Code != want {

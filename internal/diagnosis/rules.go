@@ -52,7 +52,7 @@ const (
 
 const upgradeAdvice = "Upgrade that node to 0.9.0 or later."
 
-// Findings returns what the rules conclude from r, the most serious first.
+// Findings returns what the rules conclude from r, the most serious first. The result is never nil.
 func (r *Evidence) Findings() []Finding {
 	r.evaluate()
 	return r.findings

@@ -20,11 +20,11 @@ import (
 func healthy() Evidence {
 	return Evidence{
 		ID: zre.ID{15: 9}, Name: "alice", Uptime: 4 * time.Second, ReloadInterval: time.Second,
-		Beacon: Beacon{Port: 5670, Listening: true, Heard: 7},
-		Interfaces: []Interface{{Name: "eth0", Addresses: []Address{
+		Beacon: BeaconReport{Port: 5670, Listening: true, Heard: 7},
+		Interfaces: []InterfaceReport{{Name: "eth0", Addresses: []AddressReport{
 			{Address: "10.0.0.1/24", Used: true, Own: true, Why: "suitable", Sent: 6, Heard: 13}}}},
 		Peers: []Peer{{ID: zre.ID{15: 1}, Name: "bob", State: "READY", ReachesUs: true, Reached: true}},
-		Inbox: Inbox{Address: "[::]:41000"},
+		Inbox: InboxReport{Address: "[::]:41000"},
 	}
 }
 
@@ -77,7 +77,7 @@ func airFindings() []findingCase {
 		{findNoInterface, Problem, func(r *Evidence) { r.Interfaces = nil }, []string{"this host has none"}},
 		{findNoList, Problem, func(r *Evidence) {
 			const why = "route ip+net: netlinkrib: permission denied"
-			r.Interfaces, r.Peers, r.Beacon = nil, nil, Beacon{Port: 5670, Error: why, ScanError: why}
+			r.Interfaces, r.Peers, r.Beacon = nil, nil, BeaconReport{Port: 5670, Error: why, ScanError: why}
 		}, []string{"permission denied", "AF_NETLINK", "--peer"}},
 		{findCannotSend, Problem, func(r *Evidence) {
 			a := &r.Interfaces[0].Addresses[0]
@@ -89,11 +89,11 @@ func airFindings() []findingCase {
 		}, nil},
 		{findOwnUnheard, Problem, func(r *Evidence) { r.Interfaces[0].Addresses[0].Heard = 0 }, []string{"UDP port 5670", "firewall"}},
 		{findElsewhere, Warning, func(r *Evidence) {
-			r.Interfaces = append(r.Interfaces, Interface{Name: "docker0", Addresses: []Address{{Heard: 2, Why: "left out"}}})
+			r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "docker0", Addresses: []AddressReport{{Heard: 2, Why: "left out"}}})
 		}, []string{"docker0", "left out"}},
 		{findCannotListen, Problem, func(r *Evidence) { r.Beacon.Listening, r.Beacon.Error = false, "address already in use" }, []string{"5670", "address already in use"}},
 		{findForeign, Remark, func(r *Evidence) {
-			r.Beacon.Foreign = []Foreign{{What: "version", Count: 3, LastFrom: "10.0.0.9:1"}}
+			r.Beacon.Foreign = []ForeignReport{{What: "version", Count: 3, LastFrom: "10.0.0.9:1"}}
 		}, []string{"3 datagrams", "10.0.0.9"}},
 		{findNobody, Warning, func(r *Evidence) { r.Peers, r.Beacon.Heard = nil, 0 }, []string{"5670", "4s", "--peer"}},
 	}
@@ -150,19 +150,19 @@ func namedFindings() []findingCase {
 			r.Static = []Static{{Endpoint: "tcp://h:1", Peer: zre.ID{1}}, {Endpoint: "tcp://i:1", Dial: Dial{Dialling: 1}}}
 		}, nil},
 		{findHub, Problem, func(r *Evidence) {
-			r.Hubs = []Hub{{Endpoint: "tcp://hub:5670", Error: "no such host"}, {Endpoint: "tcp://other:1", Connected: true}}
+			r.Hubs = []HubReport{{Endpoint: "tcp://hub:5670", Error: "no such host"}, {Endpoint: "tcp://other:1", Connected: true}}
 		}, []string{"tcp://hub:5670", "no such host"}},
-		{findHub, Problem, func(r *Evidence) { r.Hubs = []Hub{{Endpoint: "tcp://hub:5670"}} }, []string{"no answer for 4s"}},
-		{"", "", func(r *Evidence) { r.Hubs, r.Uptime = []Hub{{Endpoint: "tcp://hub:5670"}}, time.Second }, nil},
+		{findHub, Problem, func(r *Evidence) { r.Hubs = []HubReport{{Endpoint: "tcp://hub:5670"}} }, []string{"no answer for 4s"}},
+		{"", "", func(r *Evidence) { r.Hubs, r.Uptime = []HubReport{{Endpoint: "tcp://hub:5670"}}, time.Second }, nil},
 		{"", "", func(r *Evidence) { // all hosts have the same configuration
-			r.Hubs = []Hub{{Endpoint: "tcp://hub:5670", Own: true, Error: "our own hub"}}
+			r.Hubs = []HubReport{{Endpoint: "tcp://hub:5670", Own: true, Error: "our own hub"}}
 			r.Static = []Static{{Endpoint: "tcp://h:1", Own: true, Dial: Dial{Error: "our own endpoint"}}}
 		}, nil},
 		{findSeed, Problem, func(r *Evidence) {
-			r.Swim = &Swim{Members: 1, Seeds: []Seed{{Seed: "s:1", Error: "no such host"}, {Seed: "t:1"}}}
+			r.Swim = &SwimReport{Members: 1, Seeds: []SeedReport{{Seed: "s:1", Error: "no such host"}, {Seed: "t:1"}}}
 		}, []string{"s:1", "no such host", "no other member is known"}},
 		{findSeed, Warning, func(r *Evidence) {
-			r.Swim = &Swim{Members: 3, Seeds: []Seed{{Seed: "s:1", Error: "no such host"}, {Seed: "t:1", Answered: true}}}
+			r.Swim = &SwimReport{Members: 3, Seeds: []SeedReport{{Seed: "s:1", Error: "no such host"}, {Seed: "t:1", Answered: true}}}
 		}, []string{"s:1", "3 members"}},
 	}
 }
@@ -235,7 +235,7 @@ func peerFindings() []findingCase {
 		{findMechanism, Warning, func(r *Evidence) { r.Inbox.Mechanism = 2 }, []string{"2 connections"}},
 		{findFull, Warning, func(r *Evidence) { r.Inbox.Full, r.Inbox.AcceptErrors = 2, 1 }, []string{"Limits.Conns"}},
 		{findInterface, Remark, func(r *Evidence) { r.Inbox.Interface, r.Beacon.Selector = 1, "eth0" }, []string{`"eth0"`}},
-		{findClock, Remark, func(r *Evidence) { r.Clock = Clock{Jumps: 2, Last: time.Hour} }, []string{"2 times", "1h0m0s"}},
+		{findClock, Remark, func(r *Evidence) { r.Clock = ClockReport{Jumps: 2, Last: time.Hour} }, []string{"2 times", "1h0m0s"}},
 	}
 }
 

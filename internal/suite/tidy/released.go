@@ -24,10 +24,15 @@ var variable = regexp.MustCompile(`^"((?:ZYRE|ZSYS)_[A-Z0-9_]+=?|NO_COLOR)(?:%[a
 //	json zyre.SeedReport: answered error error_at seed
 //	json cmd: cert key name
 //
-// An exported type has its name. Other types, and those of commands, have the name of
+// An exported type or alias has its name. Other types, and those of commands, have the name of
 // their directory at the root.
 func Surface(t *Tree) []string {
 	lines := map[string]bool{}
+	add := func(name string, fields []string) {
+		if len(fields) > 0 {
+			lines["json "+name+": "+strings.Join(fields, " ")] = true
+		}
+	}
 	declared := t.structs()
 	for _, f := range t.Go {
 		for _, topDir := range surfaceOwners(f) {
@@ -43,10 +48,11 @@ func Surface(t *Tree) []string {
 					if s, ok := n.Type.(*ast.StructType); ok && n.Name.IsExported() && isPublic {
 						names[s] = f.AST.Name.Name + "." + n.Name.Name
 					}
-				case *ast.StructType:
-					if fields := declared.json(f, n); len(fields) > 0 {
-						lines["json "+cmp.Or(names[n], topDir)+": "+strings.Join(fields, " ")] = true
+					if s, ok := declared[f.Dir()+"."+n.Name.Name]; ok && n.Assign.IsValid() && n.Name.IsExported() && isPublic {
+						add(f.AST.Name.Name+"."+n.Name.Name, declared.json(s.file, s.fields))
 					}
+				case *ast.StructType:
+					add(cmp.Or(names[n], topDir), declared.json(f, n))
 				}
 				return true
 			})

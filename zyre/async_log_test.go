@@ -7,39 +7,19 @@ import (
 	"io"
 	"log/slog"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/node"
 )
-
-// stopped is a terminal that accepts nothing until it is resumed.
-type stopped struct {
-	goOn chan struct{}
-	mu   sync.Mutex
-	out  bytes.Buffer // guarded by mu
-}
-
-func (s *stopped) Write(b []byte) (int, error) {
-	<-s.goOn
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.out.Write(b)
-}
-
-func (s *stopped) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.out.String()
-}
 
 // A Logger that blocks delays neither a node nor its Close.
 func TestStoppedLogger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		terminal := &stopped{goOn: make(chan struct{})}
+		terminal := hosttest.NewStalledBuffer()
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice", Logger: slog.New(slog.NewTextHandler(terminal, nil))})
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
@@ -54,7 +34,7 @@ func TestStoppedLogger(t *testing.T) {
 		if took := time.Since(began); took > eventqueue.DrainTimeout+time.Second {
 			t.Errorf("closed after %v", took)
 		}
-		close(terminal.goOn)
+		terminal.Resume()
 		synctest.Wait()
 		if n := strings.Count(terminal.String(), "\n"); n != 1 {
 			t.Errorf("%d lines came after the end: want the one under way", n)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -24,8 +25,8 @@ func TestGossipHubWithBlockedCallback(t *testing.T) {
 	t.Parallel()
 	stuck := make(chan struct{})
 	var calls atomic.Int32
-	log := &stopped{goOn: make(chan struct{})}
-	close(log.goOn)
+	log := hosttest.NewStalledBuffer()
+	log.Resume()
 	h, err := ServeGossip(t.Context(), Config{
 		Interface: "lo", GossipBind: []string{"tcp://127.0.0.1:*"}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	}, func(GossipFind) { calls.Add(1); <-stuck })

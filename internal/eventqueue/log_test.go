@@ -1,38 +1,18 @@
 package eventqueue
 
 import (
-	"bytes"
 	"fmt"
 	"log/slog"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
-
-// stopped is a terminal that accepts nothing until it is resumed.
-type stopped struct {
-	goOn chan struct{}
-	mu   sync.Mutex
-	out  bytes.Buffer // guarded by mu
-}
-
-func (s *stopped) Write(b []byte) (int, error) {
-	<-s.goOn
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.out.Write(b)
-}
-
-func (s *stopped) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.out.String()
-}
 
 func TestLogLinesWaitForTheirReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		terminal := &stopped{goOn: make(chan struct{})}
+		terminal := hosttest.NewStalledBuffer()
 		log, lines := NewLogger(slog.New(slog.NewTextHandler(terminal, nil)))
 		log = log.With("a", 1).WithGroup("g").With("b", 2)
 		log.Info("first")
@@ -40,7 +20,7 @@ func TestLogLinesWaitForTheirReader(t *testing.T) {
 		for i := range 2 * maxLines {
 			log.Info(fmt.Sprint("line ", i))
 		}
-		close(terminal.goOn)
+		terminal.Resume()
 		lines.Close(t.Context())
 		text := terminal.String()
 		if n := strings.Count(text, "\n"); n != 1+maxLines {

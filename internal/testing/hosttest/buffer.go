@@ -24,3 +24,21 @@ func (b *Buffer) String() string {
 	defer b.mu.Unlock()
 	return b.text.String()
 }
+
+// A StalledBuffer is like a terminal that accepts nothing until it is resumed.
+type StalledBuffer struct {
+	Buffer
+	resumed chan struct{}
+}
+
+// NewStalledBuffer returns a buffer whose writes block until Resume is called.
+func NewStalledBuffer() *StalledBuffer { return &StalledBuffer{resumed: make(chan struct{})} }
+
+// Write waits for Resume, and appends p.
+func (b *StalledBuffer) Write(p []byte) (int, error) {
+	<-b.resumed
+	return b.Buffer.Write(p)
+}
+
+// Resume unblocks all writes. It must be called only once.
+func (b *StalledBuffer) Resume() { close(b.resumed) }

@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"net"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -17,23 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
-
-// blindNetwork dials connections that cannot report what the peer has acknowledged.
-type blindNetwork struct{ zyre.Network }
-
-func (b blindNetwork) Underlying() virtual.Network { return b.Network }
-
-func (b blindNetwork) Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	nc, err := b.Network.Dial(ctx, network, address)
-	if err != nil {
-		return nil, err
-	}
-	return blindConn{nc}, nil
-}
-
-type blindConn struct{ net.Conn }
-
-func (c blindConn) CloseWrite() error { return c.Conn.(interface{ CloseWrite() error }).CloseWrite() }
 
 // withoutAcknowledgments runs a test in which the writer's TCP cannot show that lines have reached the collector.
 // lastHop is the host from which the collector receives them.
@@ -47,7 +30,7 @@ func withoutAcknowledgments(t *testing.T, lines int, test func(t *testing.T, lan
 					lastHop, result := addWriterWith(t.Context(), lan, lines, time.Second, func(simulated zyre.Network, cfg *zyre.Config) {
 						cfg.Security = security
 						if !isRelayed {
-							cfg.Network = blindNetwork{simulated}
+							cfg.Network = meshtest.Blind(simulated)
 						}
 					})
 					if isRelayed {
@@ -84,7 +67,7 @@ func TestAnEarlierConfirmationDoesNotCoverTheLastLine(t *testing.T) {
 		sink := lan.Host("collector", collectInto(new(slowSink), nil))
 		flushed := make(chan error, 2)
 		writer := lan.Host("writer", func(ctx context.Context, dir string) error {
-			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: blindNetwork{virtual.Owner(dir)}})
+			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: meshtest.Blind(virtual.Owner(dir))})
 			if err != nil {
 				return err
 			}
@@ -162,7 +145,7 @@ func TestRepeatedPongsAreNotProgress(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lan.Host("collector", runWaveringCollector)
 		_, result := addWriterWith(t.Context(), lan, 1, time.Second, func(simulated zyre.Network, cfg *zyre.Config) {
-			cfg.Network = blindNetwork{simulated}
+			cfg.Network = meshtest.Blind(simulated)
 		})
 		select {
 		case got := <-result:
@@ -182,7 +165,7 @@ func TestClosingTheReporterWaitsForTheCollector(t *testing.T) {
 		sink := lan.Host("collector", collectInto(stored, nil))
 		closed := make(chan struct{})
 		writer := lan.Host("writer", func(ctx context.Context, dir string) error {
-			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: blindNetwork{virtual.Owner(dir)}})
+			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: meshtest.Blind(virtual.Owner(dir))})
 			if err != nil {
 				return err
 			}

@@ -163,7 +163,9 @@ func TestStoredChatArchiveOpens(t *testing.T) {
 		s.check(err)
 		header, _, _ := strings.Cut(s.read(history), "\n")
 		s.write(history, header+"\n")
-		s.check(os.RemoveAll(s.path("chat-dave/open/files")))
+		if s.release.index("chat-dave/open/archive/files") >= 0 { // Up to 0.9.0, this may have the only copy.
+			s.check(os.RemoveAll(s.path("chat-dave/open/files")))
+		}
 
 		const day = 24 * time.Hour
 		options := talk.Options{Dir: s.path("chat-dave"), Now: func() time.Time { return written.ModTime().Add(60 * day) }}

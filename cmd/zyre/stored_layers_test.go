@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -89,6 +90,33 @@ func TestStoredSpoolIsReplayed(t *testing.T) {
 		s.check(os.Rename(s.path("aside"), s.path(spool)))
 		for range 2 { // The second query must not store the lines again.
 			s.wantSame(s.objects(query(), "LOG"), s.printed("spool", "LOG"))
+		}
+	})
+}
+
+func TestStoredBlocksAndPageTokenOpen(t *testing.T) {
+	t.Parallel()
+	const tokenFile = "page/mesh.db-page.token"
+	eachSampleWith(t, tokenFile, func(s *sample) {
+		s.unpack("page")
+		db := s.path("page/mesh.db")
+		s.wantSame(s.objects(s.run("", "log", "query", "--db", db), "LOG"), s.printed("page", "LOG"))
+
+		token := strings.TrimSpace(s.read(tokenFile))
+		collector := s.start(nil, "log", "collect", "--db", db, "--http", "127.0.0.1:0")
+		collector.Want(`"type":"PAGE"`)
+		address := fmt.Sprint(s.objects(collector.Stdout.String(), "PAGE")[0]["url"])
+		for token, want := range map[string]int{token: http.StatusOK, token + "x": http.StatusUnauthorized} {
+			request, err := http.NewRequestWithContext(s.Context(), http.MethodGet, address, nil)
+			s.check(err)
+			request.Header.Set("Authorization", "Bearer "+token)
+			request.Close = true
+			response, err := http.DefaultClient.Do(request)
+			s.check(err)
+			s.check(response.Body.Close())
+			if response.StatusCode != want {
+				s.Errorf("with the token %q, the page answers %s, want %d", token, response.Status, want)
+			}
 		}
 	})
 }

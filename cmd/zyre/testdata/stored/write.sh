@@ -112,6 +112,15 @@ write_spool() {
 	rm -r replayed lines.in
 }
 
+# The collector creates the token of its page, and gets enough lines to compress some of them into sealed blocks.
+write_page() {
+	mkdir page
+	start page-collector log collect --db page/mesh.db --http 127.0.0.1:0
+	seq -f 'level=warn msg="pump stalled" turn=t%01000g' 700 | run page-writer log write --parse --name pump -
+	stop page-collector
+	run page log query --db page/mesh.db
+}
+
 write_map() {
 	start keeper map keep lobby --file lobby.map
 	run map map set lobby color blue
@@ -440,8 +449,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log spool map letters lease rollout batches fleet meter track mounts tree mirrors adoption trail \
-	filemq farm chat archive login settings passphrases keyring_chat testers repeat; do
+for part in keys roster log spool page map letters lease rollout batches fleet meter track mounts tree mirrors adoption \
+	trail filemq farm chat archive login settings passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

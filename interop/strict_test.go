@@ -6,7 +6,8 @@ import (
 	"context"
 	"maps"
 	"testing"
-	"uuid"
+
+	"github.com/google/uuid"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -6,9 +6,9 @@ import (
 	"encoding/binary"
 	"slices"
 	"testing"
-	"uuid"
 
 	"github.com/go-zeromq/zmq4"
+	"github.com/google/uuid"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )

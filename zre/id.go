@@ -3,21 +3,25 @@ package zre
 import (
 	"bytes"
 	"fmt"
-	"strings"
-	"uuid"
+
+	"github.com/google/uuid"
 )
 
 // ID is a node's identity: the 16 raw bytes of its UUID (RFC 36, "Node
 // Identification and Life-cycle"). It is compared as bytes, never as text.
 type ID [16]byte
 
-const upperHex = "0123456789ABCDEF"
+const (
+	upperHex    = "0123456789ABCDEF"
+	bracedBytes = 38 // uuid.Parse does not validate the braces
+)
 
 // ParseID parses 32 hex digits of either case, with or without dashes, braces or a urn:uuid:
 // prefix.
 func ParseID(s string) (ID, error) {
-	u, err := uuid.Parse(strings.ToLower(s)) // also the prefix may be in capitals
-	if err != nil {
+	u, err := uuid.Parse(s)
+	hasWrongBraces := len(s) == bracedBytes && (s[0] != '{' || s[bracedBytes-1] != '}')
+	if err != nil || hasWrongBraces {
 		return ID{}, fmt.Errorf("zre: %.64q is not a node ID: expected 32 hex digits, with optional dashes and braces", s)
 	}
 	return ID(u), nil

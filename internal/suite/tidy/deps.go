@@ -13,6 +13,7 @@ const module = "github.com/zyremesh/go-zyre"
 var zyreModules = []string{
 	module,
 	"github.com/go-zeromq/zmq4",
+	"github.com/google/uuid",
 	"golang.org/x/crypto",
 	"golang.org/x/net",
 	"golang.org/x/sync", // of zmq4

@@ -65,8 +65,8 @@ func isPure(dir string) bool {
 var pureImports = []string{
 	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
 	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
-	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8", "uuid",
-	"github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/unicode/norm",
+	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
+	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/unicode/norm",
 	"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform",
 	"golang.org/x/crypto/argon2", "golang.org/x/crypto/blake2b", "golang.org/x/crypto/nacl/secretbox", "golang.org/x/crypto/poly1305",
 	"golang.org/x/crypto/salsa20/salsa",
@@ -77,7 +77,8 @@ var pureImports = []string{
 var impureFunctions = map[string]map[string]string{
 	"time": each("pass the time as an argument", "Now", "Since", "Until", "After", "AfterFunc", "Tick", "NewTicker", "NewTimer",
 		"Sleep", "LoadLocation"),
-	"uuid":    each("pass the source of randomness as an argument", "New", "NewV4", "NewV7"),
+	"github.com/google/uuid": each("pass the source of randomness as an argument", "New", "NewString", "NewRandom", "NewUUID", "NewDCEGroup",
+		"NewDCEPerson", "NewDCESecurity", "NewV6", "NewV7", "NodeID", "SetNodeInterface"),
 	"context": each("a pure package must not block", "Background", "WithCancel", "WithTimeout", "WithDeadline", "AfterFunc"),
 	"io":      each("a pure package does no I/O", "Pipe"),
 	"fmt":     each("a pure package does no I/O", "Print", "Printf", "Println", "Scan", "Scanf", "Scanln"),

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func newVote() *cobra.Command {
@@ -50,21 +51,26 @@ permission is restored.`,
 				file = name + ".lease"
 			}
 			idFile := file + ".id"
-			isNew := !exists(idFile)
-			if !isNew {
+			hasStarted := false
+			if exists(idFile) {
 				if err := requireState(file, idFile); err != nil {
 					return err
 				}
-			}
-			defer func() {
-				if isNew && !exists(file) { // It has never voted, and its ID alone would look like a lost state.
-					_ = os.Remove(idFile) // There is none if the flags were invalid.
+			} else if !exists(file) {
+				if err := createState(file); err != nil {
+					return err
 				}
-			}()
+				defer func() {
+					if !hasStarted && !exists(idFile) { // The flags were invalid.
+						_ = os.Remove(file)
+					}
+				}()
+			}
 			lifecycle.PrintsDiagnostics(cmd.Context())
 			flags.Discard = true
 			flags.DefaultIDFile(idFile)
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				hasStarted = true
 				v, err := lease.Vote(m, name, file)
 				if err != nil {
 					return err
@@ -81,6 +87,16 @@ permission is restored.`,
 	cli.PathVar(cmd.Flags(), &file, "file", "record the votes in this `file` (default: NAME.lease)")
 	flags.Add(cmd)
 	return cmd
+}
+
+// createState writes the state of a voter that has never voted. It must be on disk before the ID is, because an ID
+// alone means that the votes were lost.
+func createState(file string) error {
+	path, err := disk.PrepareStore(file)
+	if err == nil {
+		err = disk.Create(path, 0o600, fmt.Appendf(nil, "0 0 %s\n", zyre.ID{}))
+	}
+	return err
 }
 
 // requireState returns an error if the state file of a known voter is missing. Starting again at epoch 0 could repeat

@@ -31,6 +31,19 @@ func TestAVoterThatHasLostItsStateDoesNotStart(t *testing.T) {
 	check.Equal(t, "the voter after the repair", vote(), first)
 }
 
+// A voter that is killed between the two would otherwise look as if it had lost its votes.
+func TestAVoterCreatesItsStateBeforeItsID(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "job.lease")
+	args := clitest.OnLoopback(clitest.Port(t), "lease", "vote", "job", "--file", file)
+	code, _, _ := clitest.Execute(t, "", append(args, "--log-level=wrong")...)
+	check.Equal(t, "exit code with a wrong flag", code, cli.ExitUsage)
+	check.Equal(t, "a wrong flag leaves files", exists(file) || exists(file+".id"), false)
+
+	check.NoError(t, os.Mkdir(file+".lock", 0o700)) // so that the voter gets no further than its ID
+	clitest.Execute(t, "", args...)
+	check.Equal(t, "both files exist", exists(file) && exists(file+".id"), true)
+}
+
 func TestAFailedFirstStartDoesNotCountAsALostState(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "job.lease")
 	args := clitest.OnLoopback(clitest.Port(t), "lease", "vote", "job", "--file", file)

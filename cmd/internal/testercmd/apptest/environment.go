@@ -37,7 +37,7 @@ var (
 // sharedEnvironment returns the variables common to all hosts and the check. inherited and cwd are the
 // user's environment and working directory.
 func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
-	var env []string
+	env := []string{"ZYRE_INSECURE=true"} // The network is private. An inherited value comes later, and wins.
 	for _, setting := range inherited {
 		name, value, _ := strings.Cut(setting, "=")
 		if slices.Contains(fileVariables, name) && !filepath.IsAbs(value) {
@@ -48,7 +48,7 @@ func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 		if name == "PATH" {
 			setting = "PATH=" + extendPath(value, cwd)
 		}
-		if !slices.Contains(perHostVariables, name) {
+		if !slices.Contains(perHostVariables, name) && setting != "ZYRE_INSECURE=" {
 			env = append(env, setting)
 		}
 	}

@@ -75,11 +75,19 @@ func TestEnvironment(t *testing.T) {
 	inherited := []string{"ZYRE_NAME=ann", "ZYRE_INTERFACE=lo", "ZYRE_CERT=state.db", "ZYRE_ALLOW=any", "XDG_CONFIG_HOME=/config"}
 	got := (&exec.Cmd{Env: environmentIn(sharedEnvironment(inherited, "/here", 3), "/d/host-1")}).Environ()
 	want := []string{
-		"ZYRE_CERT=/here/state.db", "ZYRE_ALLOW=any", "ZYRE_INTERFACE=eth0", "ZSYS_INTERFACE=eth0", "ZYRE_TESTER_HOSTS=3",
+		"ZYRE_INSECURE=true", "ZYRE_CERT=/here/state.db", "ZYRE_ALLOW=any", "ZYRE_INTERFACE=eth0", "ZSYS_INTERFACE=eth0", "ZYRE_TESTER_HOSTS=3",
 		"ZYRE_TESTER_CWD=/here", "PYTHONUNBUFFERED=1", "PWD=/d/host-1", "XDG_CONFIG_HOME=/d/host-1/.config",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestHostsTrustTheirNetworkUnlessTheUserSaysOtherwise(t *testing.T) {
+	for inherited, want := range map[string]string{"ZYRE_INSECURE=": "ZYRE_INSECURE=true", "ZYRE_INSECURE=0": "ZYRE_INSECURE=0"} {
+		if env := (&exec.Cmd{Env: sharedEnvironment([]string{inherited}, "/here", 1)}).Environ(); !slices.Contains(env, want) {
+			t.Errorf("got %q, want %s", env, want)
+		}
 	}
 }
 
@@ -92,8 +100,8 @@ func TestHostsBypassAProxy(t *testing.T) {
 
 func TestThePathContainsRelativeEntriesAndTheTester(t *testing.T) {
 	env := sharedEnvironment([]string{"PATH=bin:/usr/bin"}, "/here", 1)
-	if want := "PATH=bin:/usr/bin:/here/bin:" + toolDir; env[0] != want {
-		t.Errorf("got %s, want %s", env[0], want)
+	if want := "PATH=bin:/usr/bin:/here/bin:" + toolDir; !slices.Contains(env, want) {
+		t.Errorf("got %q, want %s", env, want)
 	}
 }
 

@@ -99,10 +99,13 @@ func (s Setup) Advice(k Mismatch) string {
 		return advice
 	}
 	if k == RefusedKey && s.Passphrase {
-		return "Give both the same passphrase (--secret-file), or use the keys or the roster that the other side uses."
+		return "Give both the same passphrase (--secret-file), or use the keys or the roster that the other side uses. " + knownAdvice
 	}
 	return flagAdvice[k]
 }
+
+// knownAdvice is for a node that was refused, because a refusal does not contain its reason.
+const knownAdvice = "If the other side knows this node with an earlier key (--known), remove that line from its file."
 
 var flagAdvice = map[Mismatch]string{
 	OtherPassphrase: "Give all nodes a copy of the same file (--secret-file).",
@@ -110,7 +113,7 @@ var flagAdvice = map[Mismatch]string{
 	OurPassphrase:   "Give the other side the same passphrase (--secret-file), or use its keys or its roster here.",
 	OtherKey:        "If it has a new key, remove its line from the known-peers file (--known).",
 	Unlisted:        "To let it join, add its key to the list (zyre keyring allow).",
-	RefusedKey:      "Add this node's key to the list there (zyre keyring allow). If it has a roster, get an invitation (zyre roster join).",
+	RefusedKey:      knownAdvice + " If it has a keyring (--allow), add this node's key. If it has a roster, get an invitation (zyre roster join).",
 	OnlyPeerSecure:  "Join its roster (zyre roster join), or give this node the same flags (--roster, --secret-file, or --cert and --allow).",
 	OnlyPeerPlain:   "Give the other side the same flags (--secret-file, or --cert and --allow), or run this node without them.",
 }
@@ -122,5 +125,5 @@ var rosterAdvice = map[Mismatch]string{
 		"If it joined recently, start a member that has the new roster, such as the owner.",
 	RefusedKey: "This member was removed, or the other side has not yet learned that it joined. " +
 		"Start a member that has the new roster, such as the owner, or get a new invitation (zyre roster invite).",
-	OnlyPeerPlain: "Invite that device (zyre roster invite), or run this node without its roster (--roster=).",
+	OnlyPeerPlain: "Invite that device (zyre roster invite), or run this node without its roster (--roster= --insecure).",
 }

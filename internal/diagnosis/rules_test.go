@@ -124,7 +124,7 @@ func securityFindings() []findingCase {
 			p := discoveredPeer(StateUnreachable)
 			p.fail(&link.PeerError{Reason: "400"})
 			r.Peers = append(r.Peers, p)
-		}, []string{"refuses this node", "list there"}},
+		}, []string{"refuses this node", "(--known), remove that line", "keyring (--allow)"}},
 		{findPlainBeacon, Warning, func(r *Evidence) {
 			r.Troubles = []Trouble{{Peer: zre.ID{0: 0xC0}, Text: node.NotePlainBeacon, Info: "10.0.0.3:5000"}}
 		}, []string{"C00000", "10.0.0.3", "uses no security"}},

@@ -76,14 +76,42 @@ func TestIgnoreRulesApplyInEitherNormalization(t *testing.T) {
 }
 
 func TestRulesThatAreNotAppliedAreReported(t *testing.T) {
-	for _, dir := range []string{
-		filepath.Join(newRepository(t, files{".gitignore": "d/\n", "d/x": ""}), "d"),
-		filepath.Join(write(t, t.TempDir(), files{".gitignore": "x\n", "d/x": ""}), "d"),
-	} {
-		if s := wantSent(t, dir, Filter{}, "x"); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "not applied") {
-			t.Errorf("warnings: %q", s.Warnings)
-		}
+	dir := filepath.Join(newRepository(t, files{".gitignore": "d/\n", "d/x": ""}), "d")
+	if s := wantSent(t, dir, Filter{}, "x"); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "not applied") {
+		t.Errorf("warnings: %q", s.Warnings)
 	}
+}
+
+func TestRulesAboveTheDirectoryApplyWithOrWithoutARepository(t *testing.T) {
+	for name, above := range map[string]files{
+		"two levels":                   {".gitignore": ".env\n", "mono/.gitignore": "/svc/build\n"},
+		"below rules that exclude all": {".gitignore": "*\n", "mono/.gitignore": ".env\n/svc/build\n"},
+		"an exception":                 {".gitignore": ".env\nbuild\nmain\n", "mono/svc/.gitignore": "!main\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			top := write(t, newRepository(t, above), files{"mono/svc/.env": "", "mono/svc/build/o": "", "mono/svc/main": ""})
+			dirs := []string{filepath.Join(top, "mono", "svc")}
+			if link := filepath.Join(t.TempDir(), "link"); os.Symlink(dirs[0], link) == nil {
+				dirs = append(dirs, link)
+			}
+			for range 2 {
+				for _, dir := range dirs {
+					wantSent(t, dir, Filter{}, "main")
+					wantSent(t, dir, Filter{Include: Patterns{".env"}}, ".env main")
+				}
+				check.NoError(t, os.RemoveAll(filepath.Join(top, GitDir)))
+			}
+		})
+	}
+}
+
+func TestRulesInASharedDirectoryDoNotApply(t *testing.T) {
+	shared := write(t, t.TempDir(), files{".gitignore": "x\n", "d/x": ""})
+	check.NoError(t, os.Chmod(shared, 0o777|os.ModeSticky))
+	if info, err := os.Stat(shared); err != nil || info.Mode()&os.ModeSticky == 0 {
+		t.Skip("needs the sticky bit")
+	}
+	wantSent(t, filepath.Join(shared, "d"), Filter{}, "x")
 }
 
 func TestNothingIsSentIfTheProjectsOwnRulesCannotBeApplied(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
@@ -28,18 +29,18 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 		return false, err
 	}
 	isRepository := has(GitDir) // A nested repository has its own rules.
+	hasFile := has(ignoreFile)
 	if name == "." {
+		dir = disk.ResolveExisting(dir) // as git sees it
 		isRepository = FindUpward(dir, GitDir) != ""
-		if outer := FindUpward(filepath.Dir(dir), ignoreFile); outer != "" && !isRepository {
-			l.warn("the ignore rules in %s are not applied, because that file is not in a git repository", outer)
-		}
+		hasFile = hasFile || len(parentsWithRules(dir)) > 0
 	}
 	var ignored []string
 	var err error
 	switch {
 	case isRepository:
 		ignored, err = l.ignoredInRepository(ctx, dir)
-	case has(ignoreFile) && !hasRules:
+	case hasFile && !hasRules:
 		ignored, err = ignoredWithoutRepository(ctx, dir)
 	default:
 		return hasRules, nil
@@ -95,12 +96,12 @@ func (l *lister) ignoredInRepository(ctx context.Context, dir string) ([]string,
 	if itself, _ := repo.git(ctx, []string{"."}, "check-ignore", "-z", "--stdin"); len(itself) == 0 && err != nil {
 		return nil, err
 	}
-	l.warn("the repository's ignore rules are not applied, because they exclude all of %s: only .gitignore files inside it are used", dir)
+	l.warn("the repository's ignore rules are not applied, because they exclude all of %s: only the .gitignore files below those rules are used", dir)
 	return ignoredWithoutRepository(ctx, dir)
 }
 
-// ignoredWithoutRepository evaluates the .gitignore files below dir. git needs a repository for that,
-// so it is given an empty one.
+// ignoredWithoutRepository evaluates the .gitignore files in dir, below it and above it, except for those that exclude
+// all of it. git needs a repository for that, so it is given an empty one.
 func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error) {
 	empty, err := tempdir.Make("", "zyre-")
 	if err != nil {
@@ -111,8 +112,33 @@ func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error)
 	if _, err := repo.git(ctx, nil, "init", "--bare", "--template=", empty); err != nil {
 		return nil, err
 	}
+	for _, top := range parentsWithRules(dir) {
+		repo.options = []string{"--git-dir", empty, "--work-tree", top}
+		itself, err := repo.git(ctx, []string{dir}, "check-ignore", "-z", "--stdin")
+		if err != nil {
+			return nil, err
+		}
+		if len(itself) == 0 {
+			return repo.ignored(ctx)
+		}
+	}
 	repo.options = []string{"--git-dir", empty, "--work-tree", "."}
 	return repo.ignored(ctx)
+}
+
+// parentsWithRules returns the directories above dir that have a .gitignore file, outermost first. It stops at one
+// such as /tmp, where another user could hide files from the jobs.
+func parentsWithRules(dir string) (parents []string) {
+	for ; filepath.Dir(dir) != dir; dir = filepath.Dir(dir) {
+		parent := filepath.Dir(dir)
+		if info, err := os.Stat(parent); err != nil || info.Mode()&fs.ModeSticky != 0 {
+			break
+		}
+		if disk.Exists(filepath.Join(parent, ignoreFile)) {
+			parents = slices.Insert(parents, 0, parent)
+		}
+	}
+	return parents
 }
 
 // ignored returns the untracked files and directories that match an ignore rule.

@@ -39,7 +39,7 @@ var wrongUsage = []struct {
 	{"listen --evasive 0s", "greater than 0"},
 	{"listen --header novalue", "expected key=value"},
 	{"listen --header =x", "expected key=value"},
-	{"listen --group=", "1 to 255 bytes"},
+	{"listen --group=", "a name is empty"},
 	{"listen --interface [", "--interface"},
 	{"listen --listen 70000", "--listen"},
 	{"listen --listen 5000-4000", "--listen is \"5000-4000\""},

@@ -16,9 +16,9 @@ func profiled(cmd *cobra.Command) {
 	var path string
 	var file *os.File
 	cli.PathVar(cmd.PersistentFlags(), &path, "cpu-profile", "write a CPU profile for 'go tool pprof' to this `file`")
-	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) (err error) {
-		if path == "" {
-			return nil
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, args []string) (err error) {
+		if err := cmd.Root().PersistentPreRunE(cmd, args); err != nil || path == "" { // Cobra runs only the innermost one.
+			return err
 		}
 		if err := outfile.Check(cmd, path, outfile.Other); err != nil {
 			return fmt.Errorf("--cpu-profile: %w", err)

@@ -61,8 +61,8 @@ environment variable. A bridge with credentials needs a secure mesh: see
 	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this site; must be unique among the sites")
 	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites "+
 		"whose --site-cluster has the same `name` (--cluster applies only to the local mesh)")
-	fs.StringArrayVar(&c.cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
-	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites when no local node provides "+
+	cli.NamesVar(fs, &c.cfg.Export, "export", "", "let other sites call this `service`; may be repeated")
+	cli.NamesVar(fs, &c.cfg.Import, "import", "", "call this `service` at other sites when no local node provides "+
 		"it; may be repeated")
 	fs.StringVar(&c.cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
 	cli.PathVar(fs, &c.hub, "hub", "run a NATS server on this `address` (host:port), or with this configuration file")

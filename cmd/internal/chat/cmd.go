@@ -126,7 +126,9 @@ func NewCommand() *cobra.Command {
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for the recipients of piped input")
 	s.limitFlags.Add(fs)
+	s.mesh.ShowsOpen = true
 	s.mesh.Add(cmd)
+	cli.AllowEmpty(cmd, "state", "inbox", "cluster", "known") // to override the last chat's
 	return cmd
 }
 
@@ -136,8 +138,6 @@ func (s *settings) check(cmd *cobra.Command) error {
 	switch {
 	case s.wait < 0:
 		return console.Usagef("--wait %v: must not be negative", s.wait)
-	case cmd.Flags().Changed("web") && s.web.Address == "":
-		return console.Usagef("--web is empty: pass an address, such as :8080")
 	case hasWebFlags && s.web.Address == "":
 		return console.Usagef("--web-cert, --web-key and --web-host require --web ADDRESS")
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"strings"
 	"time"
 
@@ -38,8 +39,45 @@ func (l *listValue) Set(text string) error {
 	*l = append(*l, text)
 	return nil
 }
-func (l *listValue) Type() string   { return "stringArray" }
-func (l *listValue) String() string { return strings.Join(*l, ",") }
+func (l *listValue) Type() string       { return "stringArray" }
+func (l *listValue) String() string     { return strings.Join(*l, ",") }
+func (l *listValue) GetSlice() []string { return *l }
+
+// valuesOf returns the value of a flag, or all values of one that may be repeated.
+func valuesOf(flag *pflag.Flag) []string {
+	if list, ok := flag.Value.(interface{ GetSlice() []string }); ok {
+		return list.GetSlice()
+	}
+	return []string{flag.Value.String()}
+}
+
+// NamesVar adds a flag for a list of names. It may be repeated, and a value may have several names, separated by commas
+// or line breaks. In a name, a comma is written as \,.
+func NamesVar(fs *pflag.FlagSet, to *[]string, name, shorthand, usage string) {
+	fs.VarP(&namesValue{(*listValue)(to)}, name, shorthand, usage)
+}
+
+type namesValue struct{ *listValue }
+
+// Set skips blank lines and byte order marks, because the value may be the text of a file.
+func (v *namesValue) Set(text string) error {
+	const ownComma = "\x00" // An argument cannot contain this byte.
+	text = strings.NewReplacer(`\,`, ownComma, "\r", "\n", "\uFEFF", "\n").Replace(text)
+	var lines []string
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	text = strings.NewReplacer(",\n", ",", "\n", ",").Replace(strings.Join(lines, "\n"))
+	for name := range strings.SplitSeq(text, ",") {
+		if name = strings.TrimSpace(name); name == "" {
+			return errors.New("a name is empty")
+		}
+		*v.listValue = append(*v.listValue, strings.ReplaceAll(name, ownComma, ","))
+	}
+	return nil
+}
 
 // PathVar is like fs.StringVar for a path. It expands ~ to the home directory, because shells do not expand it
 // in --flag=~/path.

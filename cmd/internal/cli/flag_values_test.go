@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,5 +62,32 @@ func TestCleanEndpoint(t *testing.T) {
 		if got := CleanAddress(in); got != want {
 			t.Errorf("%q: %q, want %q", in, got, want)
 		}
+	}
+}
+
+func TestNames(t *testing.T) {
+	split := func(values ...string) (names []string, err error) {
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		NamesVar(fs, &names, "to", "", "")
+		for _, value := range values {
+			err = errors.Join(err, fs.Set("to", value))
+		}
+		return names, err
+	}
+	for _, values := range [][]string{
+		{"a, b c", `d\,e`}, {"a\nb c\nd\\,e"}, {"\uFEFFa\r\n\r\n b c \r\nd\\,e\r"}, {"a, \nb c, d\\,e\n \n"}, {"\uFEFFa\n\uFEFFb c\rd\\,e"},
+	} {
+		if got, err := split(values...); err != nil || !slices.Equal(got, []string{"a", "b c", "d,e"}) {
+			t.Errorf("%q: got %q, %v", values, got, err)
+		}
+	}
+	for _, value := range []string{"a, ", "", "\uFEFF\r\n", "a\n,b"} {
+		if _, err := split(value); err == nil {
+			t.Errorf("%q: an empty name is accepted", value)
+		}
+	}
+	repeated := meshFlags(t, `--group a\,b,c`).Repeat(func(name string) bool { return name == "group" })
+	if want := []string{`--group=a\,b`, "--group=c"}; !slices.Equal(repeated, want) {
+		t.Errorf("the flags are repeated as %q, want %q", repeated, want)
 	}
 }

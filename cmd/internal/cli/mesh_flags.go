@@ -77,6 +77,7 @@ type MeshFlags struct {
 	Discard      bool              // the command receives no messages itself
 	Limits       zyre.Limits       // passed to the node's Config
 	Brief        bool              // sets BriefHeader
+	ShowsOpen    bool              // the command shows its user whether it is encrypted, so an empty flag may turn that off
 	command      string            // the name of the command
 	flags        *pflag.FlagSet    // the flag set in which Add registered the flags
 	ID           zyre.ID           // if nonzero, the node's ID, unless --id-file overrides it
@@ -103,8 +104,8 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 		"comma-separated list of names, addresses, subnets or globs; lo stays on this host, * selects "+
 		"all, and !NAME excludes one (default: $ZYRE_INTERFACE, or all suitable ones)")
 	fs.IntVarP(&f.Port, "port", "p", 5670, "UDP `port` for discovery beacons, which must be the same on all nodes; -1 disables beacons")
-	fs.VarP((*listValue)(&f.Groups), "group", "g", "join this `group`; may be repeated")
-	fs.Var((*listValue)(&f.contest), "contest", "join this `group` and take part in its leader\nelection; may be repeated")
+	NamesVar(fs, &f.Groups, "group", "g", "join this `group`; may be repeated")
+	NamesVar(fs, &f.contest, "contest", "", "join this `group` and take part in its leader\nelection; may be repeated")
 	fs.Var((*listValue)(&f.headers), "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
 	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with this cluster `name` or none, to keep several meshes on one network apart")
 	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons")
@@ -146,7 +147,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	if err != nil {
 		return zyre.Config{}, err
 	}
-	cfg.Security, err = f.security.Security()
+	cfg.Security, err = f.security.Security(f.mayBeOpen())
 	if err != nil {
 		return zyre.Config{}, err
 	}

@@ -28,7 +28,7 @@ func parse(t *testing.T, args ...string) (zyre.Config, error) {
 
 func TestFlagsBecomeConfig(t *testing.T) {
 	got, err := parse(t, "--name", "alice", "--interface", "eth0,!docker*", "--port", "5671",
-		"--group", "A", "--group", "B,C", "--contest", "L", "--header", "X-A=1", "--header", "X-B=b=c,d", "--header", "X-C=",
+		"--group", "A", "--group", `B\,C`, "--contest", "L", "--header", "X-A=1", "--header", "X-B=b=c,d", "--header", "X-C=",
 		"--cluster", "home", "--interval", "500ms", "--evasive", "2s", "--expired", "10s",
 		"--listen", "41000-41010", "--peer", "tcp://10.0.0.1:41000", "--peer", "tcp://[fe80::1]:41001",
 		"--gossip-connect", "tcp://hub.example:5670", "--gossip-bind", "tcp://*:5670", "--gossip-bind", "tcp://10.0.0.1:*",

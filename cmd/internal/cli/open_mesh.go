@@ -106,6 +106,16 @@ func (f *MeshFlags) whyOffHost() string {
 	return ""
 }
 
+func (f *MeshFlags) mayBeOpen() bool { return f.ShowsOpen || f.whyOffHost() == "" }
+
+// IsHubOnHost reports whether gossip with these interfaces and endpoints involves no other host.
+func IsHubOnHost(interfaces string, bind, connect []string) bool {
+	if !slices.ContainsFunc(bind, func(address string) bool { return !isLoopback(hostOf(address)) }) {
+		interfaces = "lo"
+	}
+	return (&MeshFlags{Interface: interfaces, gossipAt: bind, gossipTo: connect}).whyOffHost() == ""
+}
+
 // hostOf returns the host in the value of an address flag, or "" if that has only a port or a range of ports.
 func hostOf(address string) string {
 	address, _, _ = strings.Cut(CleanAddress(address), "|") // A key may follow.
@@ -146,10 +156,9 @@ func (f *MeshFlags) WarnOpen(w io.Writer) {
 	}
 }
 
-// WarnOpenCommand warns on standard error that the peers of node may run a program, unless node is
-// secure.
-func WarnOpenCommand(cmd *cobra.Command, node *zyre.Node, program string) {
-	if node.Curve() == nil {
+// WarnOpenCommand warns on standard error that strangers may run a program, if IsOpen.
+func (f *MeshFlags) WarnOpenCommand(cmd *cobra.Command, program string) {
+	if f.IsOpen() {
 		cmd.PrintErrf("zyre: this mesh is open: anybody on this network can run %q\n", program)
 	}
 }

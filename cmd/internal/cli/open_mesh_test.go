@@ -2,12 +2,14 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // meshFlags parses a command line whose leading words may set environment variables.
@@ -92,4 +94,47 @@ func TestHasInsecureFlagIgnoresTheVariable(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnEmptyFlagDoesNotOpenTheMesh(t *testing.T) {
+	const runs, isRefused = false, true
+	for line, want := range map[string]bool{
+		"":                                  runs,
+		"ZYRE_SECRET_FILE=":                 runs,
+		"--secret-file=":                    isRefused,
+		"--secret-file= --known k":          isRefused,
+		"ZYRE_SECRET_FILE=s --secret-file=": isRefused,
+		"--secret-file= --insecure":         runs,
+		"ZYRE_INSECURE=true --roster=":      runs,
+		"--roster= --allow any":             runs,
+		"--cert= --secret-file s":           runs,
+		"ZYRE_ROSTER=r --allow=":            runs,
+		"--allow= --interface lo":           runs,
+		"--allow= --interface lo --peer tcp://192.0.2.1:1": isRefused,
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Setenv("ZYRE_INTERFACE", "none0")
+			_, _, err := meshFlags(t, line).Policy()
+			check.Equal(t, fmt.Sprint("refused: ", err), err != nil && strings.Contains(err.Error(), "add --insecure"), want)
+		})
+	}
+}
+
+func TestOnlyACommandThatStrangersCanReachWarns(t *testing.T) {
+	for line, want := range map[string]bool{"--interface lo": false, "--interface none0": true} {
+		var cmd cobra.Command
+		var stderr strings.Builder
+		cmd.SetErr(&stderr)
+		meshFlags(t, line).WarnOpenCommand(&cmd, "sh")
+		check.Equal(t, line+" warns", stderr.Len() > 0, want)
+	}
+}
+
+func TestIsHubOnHost(t *testing.T) {
+	t.Setenv("ZYRE_INTERFACE", "none0")
+	const anywhere, here, there = "tcp://*:1", "tcp://127.0.0.1:1", "tcp://192.0.2.1:1"
+	check.Equal(t, "bound to loopback", IsHubOnHost("", []string{here}, []string{here}), true)
+	check.Equal(t, "limited to loopback", IsHubOnHost("lo", []string{anywhere}, nil), true)
+	check.Equal(t, "bound to all interfaces", IsHubOnHost("", []string{here, anywhere}, nil), false)
+	check.Equal(t, "connected to another host", IsHubOnHost("", nil, []string{there}), false)
 }

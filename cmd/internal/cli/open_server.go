@@ -3,6 +3,8 @@ package cli
 import (
 	"os"
 
+	"github.com/spf13/pflag"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
@@ -18,10 +20,15 @@ type OpenServer struct {
 	Remedy  string // how to restrict the server, as an imperative
 }
 
-// Refuse returns a usage error if the user has secured a mesh, and other hosts can reach the server.
-func (s OpenServer) Refuse() error {
+// Refuse returns a usage error if other hosts can reach the server, although the user has secured a mesh, or has
+// given an empty value to one of the flags in fs that would restrict it.
+func (s OpenServer) Refuse(fs *pflag.FlagSet) error {
+	if err := refuseEmptyAdmission(fs); err != nil && !isLoopback(hostOf(s.Address)) {
+		return err
+	}
+	_, hiddenBySudo := checkInvoker()
 	hasRoster := os.Getenv(lifecycle.FlagVariables["roster"]) != "" || (DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember())
-	return s.refuseIf(hasRoster || os.Getenv(lifecycle.FlagVariables["secret-file"]) != "")
+	return s.refuseIf(hasRoster || hiddenBySudo != nil || os.Getenv(lifecycle.FlagVariables["secret-file"]) != "")
 }
 
 // RefuseOpenServer is like OpenServer.Refuse, for a command whose flags select the mesh. --insecure overrides it.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -45,13 +46,13 @@ func (f *MeshFlags) valuesInEffect(flag *pflag.Flag) []string {
 	case flag.Name == "roster":
 		return []string{""} // another flag has turned it off
 	}
-	switch value := flag.Value.(type) {
-	case *listValue:
-		return *value
-	case pflag.SliceValue:
-		return value.GetSlice()
+	values := slices.Clone(valuesOf(flag))
+	if _, isNames := flag.Value.(*namesValue); isNames {
+		for i := range values {
+			values[i] = strings.ReplaceAll(values[i], ",", `\,`)
+		}
 	}
-	return []string{flag.Value.String()}
+	return values
 }
 
 // Absolute returns an absolute path. It returns path itself if that is empty, or there is no working directory.

@@ -74,7 +74,7 @@ func configIn(home string) string {
 }
 
 func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
-	usage := "secure this node with the roster (membership list) in this `directory`; --roster= uses none " +
+	usage := "secure this node with the roster (membership list) in this `directory`; --roster= with --insecure uses none " +
 		"(default: zyre/roster in your configuration directory, if it exists)"
 	if f.Use != RosterIfAny {
 		usage = "`directory` that stores this member's key and roster (default: zyre/roster in your " +
@@ -133,7 +133,7 @@ func (f *SecurityFlags) chooseRoster() (rosterChoice, error) {
 	case dir == "" && wantsDefault:
 		notice, err := checkInvoker()
 		if err != nil {
-			err = console.Usagef("%w, or --roster= to use none", err)
+			err = console.Usagef("%w, or --roster= --insecure to use none", err)
 		}
 		return rosterChoice{notice: notice}, err
 	case dir == "":

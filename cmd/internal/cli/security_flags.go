@@ -50,12 +50,17 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	BindVariables(cmd, "cert", "allow", "secret-file")
 }
 
-// Security returns nil if there is no roster, and no flag asks for security.
-func (f *SecurityFlags) Security() (*zyre.Security, error) {
+// Security returns nil if there is no roster, and no flag asks for security. Unless mayBeOpen, it returns an error if an
+// empty flag is why strangers could connect.
+func (f *SecurityFlags) Security(mayBeOpen bool) (*zyre.Security, error) {
 	if f.cmd == nil {
 		return nil, nil
 	}
 	choice, err := f.chooseRoster()
+	isOpen := choice.dir == "" && f.allow == "" && f.secret == ""
+	if err == nil && isOpen && !mayBeOpen && !f.insecure {
+		err = refuseEmptyAdmission(f.flags)
+	}
 	if err != nil {
 		return nil, err
 	}

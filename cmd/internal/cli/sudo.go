@@ -31,7 +31,7 @@ func checkInvoker() (notice string, _ error) {
 	_, err := os.Lstat(dir)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return "cannot see whether " + name + " has a roster, so using none: pass --roster DIR, or --roster= for none", nil
+		return "cannot see whether " + name + " has a roster, so using none: pass --roster DIR, or --roster= --insecure for none", nil
 	case !rosterfile.Dir(dir).IsMember():
 		return "", nil
 	}

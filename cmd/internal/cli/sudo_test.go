@@ -28,9 +28,12 @@ func sudoFrom(t *testing.T) string {
 
 func TestSudoDoesNotLeaveTheRosterOfItsUser(t *testing.T) {
 	dir := sudoFrom(t)
-	_, err := meshFlags(t, "").security.Security()
+	_, err := meshFlags(t, "").security.Security(true)
 	check.NoError(t, err) // that user has no roster yet
+	server, flags := OpenServer{Address: ":5670"}, meshFlags(t, "").flags
+	check.NoError(t, server.Refuse(flags))
 	check.NoError(t, roster.Init(dir, "ann"))
+	check.Equal(t, "an open server is refused", server.Refuse(flags) != nil, true)
 
 	for line, isRefused := range map[string]bool{
 		"": true, "--insecure": true, "--known k": true,
@@ -71,7 +74,7 @@ func TestSudoReportsAHomeThatItCannotRead(t *testing.T) {
 	f := meshFlags(t, "")
 	var stderr bytes.Buffer
 	f.security.cmd.SetErr(&stderr)
-	if _, err := f.security.Security(); err != nil || !strings.Contains(stderr.String(), "whether "+os.Getenv("SUDO_USER")+" has a roster") {
+	if _, err := f.security.Security(true); err != nil || !strings.Contains(stderr.String(), "whether "+os.Getenv("SUDO_USER")+" has a roster") {
 		t.Errorf("got %v, and the output %q", err, &stderr)
 	}
 }

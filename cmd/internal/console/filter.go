@@ -1,15 +1,12 @@
 package console
 
-import (
-	"fmt"
-	"io"
-	"strings"
-)
+import "strings"
 
-// WarnAboutFilter prints a warning if a topic filter contains the wildcards of NATS or of a shell.
+// CheckFilterSyntax returns a UsageError if a topic filter contains the wildcards of NATS or of a shell.
 // Such a filter is valid, but matches only topics that contain these characters.
-func WarnAboutFilter(stderr io.Writer, filter string) {
-	if strings.ContainsAny(filter, "*>") {
-		fmt.Fprintf(stderr, "zyre: * and > in %q are not wildcards: use + and # instead\n", filter)
+func CheckFilterSyntax(filter string) error {
+	if strings.Contains(filter, "*") || filter == ">" || strings.HasSuffix(filter, ".>") || strings.HasSuffix(filter, "/>") {
+		return Usagef("* and > in %q are not wildcards: use + and # instead, as in home/+/temperature or home/#", filter)
 	}
+	return nil
 }

@@ -23,7 +23,7 @@ type callRequest struct {
 	Mesh       *service.Mesh
 	Service    string // may include an endpoint, as in "reverse.$stats"
 	Body       []byte
-	To         string        // a member, a name or an ID prefix; empty for any instance
+	To         []string      // members, names or ID prefixes; empty for any instance. Prepare uses only the first.
 	All        bool          // call every instance
 	Idempotent bool          // the call may be retried on another instance
 	Wait       time.Duration // how long to wait for an instance to be discovered
@@ -55,11 +55,11 @@ func (r *callRequest) Prepare(ctx context.Context, out *console.Printer) ([]serv
 	if r.Idempotent {
 		opts = append(opts, service.Idempotent())
 	}
-	if r.To == "" {
+	if len(r.To) == 0 {
 		return opts, r.AwaitInstances(ctx, out)
 	}
 	node := r.Mesh.Node()
-	peer, err := lookup.AwaitMember(ctx, node, out, r.group(), r.To, r.Wait)
+	peer, err := lookup.AwaitMember(ctx, node, out, r.group(), r.To[0], r.Wait)
 	if err != nil {
 		return nil, fmt.Errorf("among the nodes that offer %q: %w", r.baseName(), err)
 	}
@@ -78,8 +78,8 @@ func (r *callRequest) instances(body []byte) (_ []zyre.Peer, refusal error) {
 // Candidates returns the instances that match To and are allowed to serve the service.
 func (r *callRequest) Candidates() []zyre.Peer {
 	peers, _ := r.instances(nil)
-	if r.To != "" {
-		peers, _ = lookup.FindNodes(r.Mesh.Node(), peers, r.To) // No match means no candidates.
+	if len(r.To) > 0 {
+		return lookup.Select(r.Mesh.Node(), peers, r.To)
 	}
 	return peers
 }

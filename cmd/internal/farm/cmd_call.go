@@ -21,7 +21,7 @@ import (
 // callFlags holds the flags of "zyre call".
 type callFlags struct {
 	all, idempotent, raw bool
-	to                   string
+	to                   []string
 	wait, timeout        time.Duration
 	each                 eachFlags
 	charsets             junit.Charsets
@@ -101,7 +101,8 @@ func NewCall(charsets junit.Charsets) *cobra.Command {
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
-	fs.StringVar(&f.to, "to", "", "call only this `peer` (member or node name, ID or ID prefix)")
+	cli.NamesVar(fs, &f.to, "to", "", "call only this `peer` (member or node name, ID or ID prefix); "+
+		"with --each, also a role, or a list separated by commas")
 	fs.BoolVar(&f.idempotent, "idempotent", false, "retry on another node if the first is lost; the call may run twice")
 	fs.BoolVar(&f.raw, "raw", false, "print only the unmodified bytes of the answer")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
@@ -118,8 +119,10 @@ func (f *callFlags) check(name string, json bool) error {
 	switch {
 	case f.wait < 0 || f.timeout < 0:
 		return console.Usagef("--wait and --timeout must not be negative")
-	case f.all && f.to != "":
+	case f.all && len(f.to) > 0:
 		return console.Usagef("--all and --to cannot be combined")
+	case len(f.to) > 1 && !f.each.on:
+		return console.Usagef("--to names %d peers, but a call goes to one: pass one of them, or use --each", len(f.to))
 	case f.raw && isFormatted:
 		return console.Usagef("--raw prints a single unmodified answer: omit --all and --json")
 	}

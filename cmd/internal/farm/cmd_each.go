@@ -39,7 +39,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	}
 	defer func() { err = errors.Join(err, output.Close()) }()
 	cfg := Config{
-		Service: name, Options: e.options, Jobs: e.jobs, Timeout: f.timeout, Wait: f.wait,
+		Service: name, To: f.to, Options: e.options, Jobs: e.jobs, Timeout: f.timeout, Wait: f.wait,
 		Idempotent: f.idempotent, Retries: e.retries, FailFast: e.failFast, Live: e.live, Reports: e.reports,
 		Estimate: output.Estimate(), Remind: !console.IsTerminal(cmd.ErrOrStderr()), Charsets: f.charsets,
 	}
@@ -51,6 +51,9 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 		}
 		defer cfg.Tree.Close()
 		treeID = cfg.Tree.ID()
+	}
+	if e.joblog != "" {
+		treeID += e.options.digest(treeID)
 	}
 	if len(cfg.Return) > 0 {
 		cfg.Results, err = e.openResults()

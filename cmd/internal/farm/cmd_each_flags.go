@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const defaultResults = "zyre-results"
@@ -58,9 +60,6 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	for _, name := range append([]string{"allow-empty", "jobs", "with", "junit", "joblog", "resume", "fail-fast", "retries", "env", "live"}, needTree...) {
 		if fs.Changed(name) && !e.on {
 			return console.Usagef("--%s needs --each, which reads the jobs from standard input", name)
-		}
-		if fs.Changed(name) && fs.Lookup(name).Value.String() == "" {
-			return console.Usagef("--%s is empty: pass a value, or omit the flag", name)
 		}
 		if fs.Changed(name) && e.with == "" && slices.Contains(needTree, name) {
 			return console.Usagef("--%s needs --with, which sends a directory to the workers", name)
@@ -122,6 +121,13 @@ func (e *eachFlags) parse() (err error) {
 	e.results = cmp.Or(e.results, defaultResults)
 	e.options.Setup = e.setup
 	e.options.Teardown = e.teardown
+	for flag, globs := range map[string][]string{"include": e.includes, "return": e.returns, "junit-from": e.junitFrom} {
+		for _, glob := range globs {
+			if err := console.CheckGlobSyntax(flag, filepath.ToSlash(glob)); err != nil && !disk.Exists(filepath.Join(e.with, glob)) {
+				return err
+			}
+		}
+	}
 	e.include, err = tree.ParsePatterns(e.includes)
 	if err != nil {
 		return fmt.Errorf("--include %w", err)

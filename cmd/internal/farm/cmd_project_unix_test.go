@@ -3,6 +3,7 @@
 package farm
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -142,6 +143,50 @@ func TestResumeNoticesDeletedResults(t *testing.T) {
 	p.wantOutput("ran", job, append(flags, "--idempotent")...)
 	p.wantOutput("", job, flags...)
 	clitest.WantFile(t, p.path("r/1/out"), "ran\n")
+}
+
+func TestResumeCountsOnlyResultsOfTheSameFilesAndOptions(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, t.TempDir())
+	const job = "echo $(cat source)$MODE | tee out"
+	resume := func(more ...string) []string {
+		return append([]string{"--return=out", "--results", p.path("r"), "--joblog", p.path("log"), "--resume"}, more...)
+	}
+	wantRefusal := func(flags ...string) {
+		t.Helper()
+		if code, out, errs := p.call("echo new\n"+job, resume(flags...)...); code != cli.ExitUsage || out != "" || !strings.Contains(errs, "omit --resume") {
+			t.Errorf("%q: exit code %d\n%s%s", flags, code, out, errs)
+		}
+	}
+	hosttest.WriteFile(t, p.path("source"), "a")
+	p.wantOutput("a", job, resume()...)
+	for _, content := range []string{"b", "a"} { // The second change restores the files, but not the returned ones.
+		hosttest.WriteFile(t, p.path("source"), content)
+		wantRefusal()
+		p.wantOutput(content, job, resume("--idempotent")...)
+		p.wantOutput("", job, resume()...)
+		clitest.WantFile(t, p.path("r/1/out"), content+"\n")
+	}
+	wantRefusal("--setup=true")
+	wantRefusal("--env=MODE=1")
+	p.wantOutput("a1", job, resume("--idempotent", "--env=MODE=1", "--env=OTHER=")...)
+	p.wantOutput("", job, resume("--env=OTHER=", "--env=MODE=1")...)
+	wantRefusal("--env=MODE=2", "--env=OTHER=")
+}
+
+func TestEachSelectsWorkersByAList(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	for _, name := range []string{"w1", "w2", "w2", "w3"} {
+		clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "test", "--name", name), "--", "sh")...).Want("offers test")
+	}
+	// Each job waits until three are running, so it takes all selected workers to finish one.
+	job := fmt.Sprintf("cd '%s'; touch $$; until [ $(ls | wc -l) -ge 3 ]; do sleep 0.01; done\n", t.TempDir())
+	call := clitest.OnLoopback(port, "call", "test", "--each", "--json")
+	code, out, errs := clitest.Execute(t, strings.Repeat(job, 12), append(call, "--wait=1m", "--to=w1,w2", "--to=absent")...)
+	if code != cli.ExitOK || strings.Contains(out, `"name":"w3"`) || !strings.Contains(out, `"name":"w1"`) {
+		t.Errorf("exit code %d\n%s%s", code, out, errs)
+	}
 }
 
 func TestResultsInASourceDirectoryAreRejected(t *testing.T) {

@@ -182,7 +182,7 @@ func (f *serveFlags) refuseOpenMesh() error {
 func (f *serveFlags) warn(cmd *cobra.Command, node *zyre.Node, name, program string) {
 	switch {
 	case f.codeFlag() == "":
-		cli.WarnOpenCommand(cmd, node, program)
+		f.mesh.WarnOpenCommand(cmd, program)
 	case node.Curve() != nil:
 		cmd.PrintErrf("zyre: with %s, each peer that may call %q can run any code here;\n"+
 			"a roster's rules can restrict the callers: see \"zyre roster --help\"\n", f.codeFlag(), name)

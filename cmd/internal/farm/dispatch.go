@@ -27,6 +27,7 @@ var ErrInterrupted = errors.New("the run was interrupted")
 type Config struct {
 	Options
 	Service    string
+	To         []string       // what Peers selects, for messages
 	Jobs       int            // limit on concurrent jobs; zero for as many as the workers accept
 	Idempotent bool           // retry the jobs of a worker that is lost or lacks a tool
 	Retries    int            // further attempts for a job that does not pass

@@ -158,7 +158,7 @@ func TestWhichEarlierAttemptsAreReported(t *testing.T) {
 		earlier attempt
 		want    bool
 	}{
-		"in doubt, without output":       {attempt{Verdict: InDoubt}, false},
+		"in doubt, without output":       {attempt{Verdict: InDoubt, launch: notLaunched}, true},
 		"in doubt, with output":          {attempt{Verdict: InDoubt, Output: Output{textBytes: 1}}, true},
 		"a missing tool elsewhere":       {attempt{Verdict: Failed, launch: toolMissing}, false},
 		"the same after output":          {attempt{Verdict: Failed, launch: toolMissing, hasStdout: true}, true},

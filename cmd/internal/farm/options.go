@@ -2,10 +2,13 @@ package farm
 
 import (
 	"cmp"
+	"crypto/pbkdf2"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -153,4 +156,16 @@ func cutPrefix(body []byte, size string) (prefix, rest []byte, ok bool) {
 		return nil, nil, false
 	}
 	return body[:n], body[n:], true
+}
+
+// digest identifies the options that can change a job's result, or is empty without any. The job log stores it, so it
+// is slow to compute: a variable may be a password.
+func (o Options) digest(salt string) string {
+	if o.Setup == "" && len(o.Env) == 0 {
+		return ""
+	}
+	const rounds = 100_000
+	text := fmt.Sprintf("%q %q", o.Setup, slices.Sorted(slices.Values(o.Env)))
+	sum, _ := pbkdf2.Key(sha256.New, text, []byte(salt), rounds, 4) // It fails only for other lengths, or in FIPS mode.
+	return fmt.Sprintf("o%x", sum)
 }

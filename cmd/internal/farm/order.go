@@ -28,7 +28,7 @@ func slowestFirst(jobs <-chan *Job, estimate Estimate) <-chan *Job {
 		for first := range jobs {
 			batch := gather(first, jobs)
 			for _, job := range batch {
-				job.expected = math.MaxInt64
+				job.expected = math.MaxInt64 / 2 // An Estimate can still put a job ahead of it.
 				if took, isKnown := estimate(job.Input); isKnown {
 					job.expected = took.Truncate(sortResolution)
 				}

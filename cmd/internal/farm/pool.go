@@ -253,6 +253,8 @@ func (d *dispatcher) noWorkerError() error {
 		return fmt.Errorf("waited %v: no node that offers %q can run the jobs (%s)", d.cfg.Wait, d.cfg.Service, strings.Join(reasons, "; "))
 	case d.hadWorker:
 		return fmt.Errorf("all workers were lost, and none appeared within --wait %v", d.cfg.Wait)
+	case len(d.cfg.To) > 0:
+		return fmt.Errorf("waited %v: none of the nodes that offer %q matches --to %s", d.cfg.Wait, d.cfg.Service, strings.Join(d.cfg.To, ","))
 	}
 	return fmt.Errorf("waited %v: no node accepts jobs for %q", d.cfg.Wait, d.cfg.Service)
 }

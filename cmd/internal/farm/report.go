@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"time"
 
@@ -44,7 +45,7 @@ type reportConfig struct {
 type runReport struct {
 	cfg    reportConfig
 	out    *console.Printer
-	treeID string // ID of the snapshot; empty without one
+	treeID string // identifies what the jobs run with; empty without --with, --setup and --env
 	began  time.Time
 	bar    bar
 	log    *jobLog    // or nil
@@ -56,7 +57,6 @@ type runReport struct {
 	verdicts map[Verdict]int
 	results  int      // their sum
 	resumed  int      // results taken from the job log
-	stale    int      // resumed results that were produced with a different tree
 	rerun    int      // results of jobs that ran again after an attempt in doubt
 	listed   []string // a line for each job that was not ok
 
@@ -97,7 +97,7 @@ func (r *runReport) Close() (err error) {
 	return err
 }
 
-// Begin starts the clock and the job log. treeID identifies the run's snapshot, and may be empty.
+// Begin starts the clock and the job log. treeID identifies the run's files and options, and may be empty.
 func (r *runReport) Begin(out *console.Printer, treeID string) error {
 	r.out = out
 	r.treeID = treeID
@@ -105,7 +105,7 @@ func (r *runReport) Begin(out *console.Printer, treeID string) error {
 	if r.log == nil {
 		return nil
 	}
-	return r.log.begin()
+	return r.log.begin(treeID)
 }
 
 // Track records finished jobs in dir as well as in the job log. A resumed run then rejects an earlier
@@ -117,7 +117,16 @@ func (r *runReport) Estimate() Estimate {
 	if r.log == nil || len(r.log.earlier) == 0 {
 		return nil
 	}
-	return r.log.estimate
+	return func(input string) (time.Duration, bool) {
+		earlier := r.log.find(input)
+		switch {
+		case earlier == nil:
+			return 0, false
+		case earlier.isStale && r.cfg.Resume && !r.cfg.Idempotent: // It ends the run, so no other job should start first.
+			return math.MaxInt64, true
+		}
+		return time.Duration(float64(earlier.seconds) * float64(time.Second)).Round(time.Millisecond), true
+	}
 }
 
 // IsDone implements Observer.
@@ -129,8 +138,12 @@ func (r *runReport) IsDone(job *Job) (bool, error) {
 	if earlier == nil {
 		return false, nil
 	}
-	if mustRetry := r.cfg.Idempotent && earlier.verdict() != OK; mustRetry {
+	if mustRetry := r.cfg.Idempotent && (earlier.verdict() != OK || earlier.isStale); mustRetry {
 		return false, nil
+	}
+	if earlier.isStale {
+		return false, console.Usagef("the result of job %d in %s is for other files (--with), or another --setup or --env: "+
+			"omit --resume to run all jobs again, or add --idempotent", job.Number, r.cfg.Log)
 	}
 	if r.returned != nil && int(earlier.number) != job.Number {
 		return false, fmt.Errorf("job %d was job %d in the earlier run, but returned files are stored by job number: run again without --resume",
@@ -141,9 +154,6 @@ func (r *runReport) IsDone(job *Job) (bool, error) {
 		return false, nil
 	}
 	r.resumed++
-	if earlier.tree != treeKey(r.treeID) {
-		r.stale++
-	}
 	return true, r.count(r.resumedResult(job, earlier, lacksFiles))
 }
 
@@ -245,10 +255,6 @@ func (r *runReport) End(runErr error) error {
 	r.bar.clear()
 	if runErr == nil && r.results == 0 && !r.cfg.AllowEmpty {
 		runErr = fmt.Errorf("%w; check the command that lists the jobs, or pass --allow-empty", errNoJobs)
-	}
-	if r.stale > 0 {
-		r.Notice(fmt.Sprintf("%s in the job log came from a different version of the files; omit --resume to run all jobs",
-			console.Count(r.stale, "result")))
 	}
 	r.printList(r.listedFlaky, r.flaky, "--joblog and --junit list")
 	r.printList(r.listed, r.results-r.verdicts[OK], "--joblog and --junit list")

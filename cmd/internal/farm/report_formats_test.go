@@ -124,7 +124,7 @@ func TestLongInputsAreTruncatedInTitles(t *testing.T) {
 
 func TestResumePrefersSuccessesOfTheSameService(t *testing.T) {
 	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true, Idempotent: true}
-	lines := logHeader + "\n1|test|a|||||||failed\n1|test|a|||||||ok\n2|other|b|||||||ok\n3|test|c||||||"
+	lines := logHeader + "\n1|test|a|||||tb7501def||failed\n1|test|a|||||tb7501def||ok\n2|other|b|||||tb7501def||ok\n3|test|c||||||"
 	check.NoError(t, os.WriteFile(cfg.Log, []byte(strings.ReplaceAll(lines, "|", "\t")), 0o644))
 	playReport(t, cfg, nil, "a", "b", "c").wantRan(t, "b", "c")
 	if text := readFile(t, cfg.Log); strings.Count(text, "\n") != 7 {

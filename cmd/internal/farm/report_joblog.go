@@ -60,7 +60,7 @@ type jobLog struct {
 	hasZeros   bool               // a power cut has damaged some lines
 	service    string
 	startsOver bool       // begin truncates the file instead of appending
-	earlier    []logEntry // sorted by key and rank
+	earlier    []logEntry // after begin, sorted by key, and with the best entries first
 }
 
 // A logEntry is a job from an earlier run. It takes only 28 bytes, because there may be millions.
@@ -69,6 +69,7 @@ type logEntry struct {
 	rank      uint8    // index in finalVerdicts
 	isClaimed bool     // a job of this run was matched to it
 	isFlaky   bool
+	isStale   bool  // the job has run with another tree, then or later
 	exit      uint8 // at most 255; zero if unknown
 	number    int32
 	seconds   float32
@@ -201,14 +202,22 @@ func (l *jobLog) read(resume bool) error {
 	if isOtherFile {
 		return errors.New("the file is not a zyre job log, or a newer version wrote it: choose another file")
 	}
-	order.Sort(l.earlier, func(a, b logEntry) int {
-		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
-	})
 	return err
 }
 
-// begin writes the header of a new log, or prepares an existing one for appending.
-func (l *jobLog) begin() error {
+// begin writes the header of a new log, or prepares an existing one for appending the results of a tree.
+func (l *jobLog) begin(treeID string) error {
+	// A later run with another tree has also replaced the job's returned files.
+	hasOtherTree := map[[11]byte]bool{}
+	for i, e := range slices.Backward(l.earlier) {
+		if e.tree != treeKey(treeID) || hasOtherTree[e.key] {
+			hasOtherTree[e.key] = true
+			l.earlier[i].isStale = true
+		}
+	}
+	order.Sort(l.earlier, func(a, b logEntry) int {
+		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), order.FalseFirst(a.isStale, b.isStale), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
+	})
 	info, err := l.file.Stat()
 	if err != nil {
 		return err
@@ -245,14 +254,14 @@ func (l *jobLog) claim(input string) *logEntry {
 	return &l.earlier[i]
 }
 
-// estimate is a Estimate. It runs concurrently with claim, so it must not read isClaimed.
-func (l *jobLog) estimate(input string) (time.Duration, bool) {
+// find returns the best entry for an input, or nil. It runs concurrently with claim, so the caller must not read isClaimed.
+func (l *jobLog) find(input string) *logEntry {
 	key := l.keyOf(input)
 	i, isKnown := sort.Find(len(l.earlier), func(i int) int { return bytes.Compare(key[:], l.earlier[i].key[:]) })
 	if !isKnown {
-		return 0, false
+		return nil
 	}
-	return time.Duration(float64(l.earlier[i].seconds) * float64(time.Second)).Round(time.Millisecond), true
+	return &l.earlier[i]
 }
 
 func (l *jobLog) add(result *Result, tree string) error {

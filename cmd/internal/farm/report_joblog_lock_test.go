@@ -28,7 +28,7 @@ func TestAJobLogIsReadableDuringItsRun(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		err = l.begin()
+		err = l.begin("")
 		readable, readErr := os.ReadFile(path)
 		if err := errors.Join(err, readErr, l.add(&Result{Job: &Job{Input: "new"}, Verdict: OK}, "")); err != nil {
 			t.Errorf("%s: %v", name, err)

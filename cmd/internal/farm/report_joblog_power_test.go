@@ -38,7 +38,7 @@ func TestAJobLogWithZeros(t *testing.T) {
 		if done != c.done || !strings.Contains(notes.String(), c.note) || (notes.Len() == 0) != (c.note == "") {
 			t.Errorf("%s: the jobs %q are done, with the note %q", name, done, &notes)
 		}
-		if err := errors.Join(l.begin(), l.close()); err != nil {
+		if err := errors.Join(l.begin(""), l.close()); err != nil {
 			t.Error(err)
 		}
 		if aside, _ := os.ReadFile(path + ".damaged"); (string(aside) == c.text) != (c.text == zeros) {

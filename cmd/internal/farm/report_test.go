@@ -134,10 +134,9 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 	check.NoError(t, err)
 	clean := string(stored)
 	for name, text := range map[string]string{
-		"clean":      clean,
-		"Windows":    "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
-		"cut":        clean + "6\ttest\te\tw1 BF011D\t2026-12-26T08:17:56Z\t1.200\t0\ttb7501def\t\to",
-		"other tree": strings.ReplaceAll(clean, "tb7501def", "t00000000"),
+		"clean":   clean,
+		"Windows": "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"cut":     clean + "6\ttest\te\tw1 BF011D\t2026-12-26T08:17:56Z\t1.200\t0\ttb7501def\t\to",
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true}
@@ -145,12 +144,21 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 			inputs := []string{"a", "b", `say "hi"`, "c", "d", "e"}
 			p := playReport(t, cfg, nil, inputs...)
 			p.wantRan(t, "d", "e")
-			if !strings.Contains(p.err.Error(), "4 ok, 1 failed, 1 in doubt") || strings.Contains(p.stderr.String(), "different version") != (name == "other tree") {
+			if !strings.Contains(p.err.Error(), "4 ok, 1 failed, 1 in doubt") {
 				t.Errorf("%v, %s", p.err, &p.stderr)
 			}
 			playReport(t, cfg, nil, inputs...).wantRan(t)
 		})
 	}
+}
+
+func TestResultsOfAnotherTreeConcernOnlyTheirJobs(t *testing.T) {
+	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true}
+	check.NoError(t, os.WriteFile(cfg.Log, []byte(strings.ReplaceAll(readFile(t, "testdata/joblog-v1.tsv"), "tb7501def", "")), 0o644))
+	playReport(t, cfg, nil, "new").wantRan(t, "new")
+	cfg.Idempotent = true
+	playReport(t, cfg, nil, "a", "new").wantRan(t, "a")
+	playReport(t, cfg, nil, "a", "a").wantRan(t, "a")
 }
 
 func TestTheLogIsNoOtherFileAndHasOneWriter(t *testing.T) {

@@ -200,11 +200,8 @@ func (d *dispatcher) report(final *attempt) error {
 
 // isWorthReporting reports whether an unsuccessful attempt says anything about a job whose result is final.
 func (a *attempt) isWorthReporting(final *attempt) bool {
-	if a.Verdict == InDoubt {
-		return a.Output.textBytes > 0 || a.Tests != nil
-	}
 	wasWorkersFault := a.launch != launched && !a.hasStdout && a.Worker.ID != final.Worker.ID
-	return !wasWorkersFault
+	return a.Verdict == InDoubt || !wasWorkersFault
 }
 
 // wasTriedOn reports whether the job has failed on a worker, or was lost with it.

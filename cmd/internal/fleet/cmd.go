@@ -59,8 +59,6 @@ func NewCommand() *cobra.Command {
 			switch {
 			case opt.wait < 0:
 				return console.Usagef("--wait %v: must not be negative", opt.wait)
-			case isSet("keep") && keep == "":
-				return console.Usagef("--keep is empty: pass the name of a file")
 			case isSet("metrics") && keep == "":
 				return console.Usagef("--metrics needs --keep")
 			case isSet("metrics") && !strings.Contains(metrics, ":"):

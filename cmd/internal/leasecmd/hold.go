@@ -73,7 +73,7 @@ a running COMMAND is stopped.`,
 		},
 	}
 	fs := h.cmd.Flags()
-	fs.StringArrayVar(&h.voters, "voter", nil, "`ID` of a voter; repeat for each voter")
+	cli.NamesVar(fs, &h.voters, "voter", "", "`ID` of a voter; repeat for each voter")
 	cli.DurationVar(fs, &h.wait, "wait", 0, "give up if the lease is not acquired within this `time` (default: never)")
 	h.flags.Add(h.cmd)
 	return h.cmd

@@ -111,7 +111,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 			return err
 		}
 		if len(args) > 0 {
-			cli.WarnOpenCommand(cmd, m.Node(), args[0])
+			in.flags.WarnOpenCommand(cmd, args[0])
 		}
 		r := &reader{node: m.Node(), service: in.service, out: out, stderr: cmd.ErrOrStderr(), commands: commands, args: args, open: ctx}
 		r.failures.Limit = in.tries

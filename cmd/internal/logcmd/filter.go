@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
@@ -31,9 +32,9 @@ type filterFlags struct {
 func (f *filterFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.addTimes(cmd)
-	fs.StringArrayVar(&f.nodes, "node", nil, "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
-	fs.StringArrayVar(&f.peers, "peer", nil, "only records about this `peer` (a name, ID or ID prefix); may be repeated")
-	fs.StringArrayVar(&f.groups, "group", nil, "only records about this `group`; may be repeated")
+	cli.NamesVar(fs, &f.nodes, "node", "", "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	cli.NamesVar(fs, &f.peers, "peer", "", "only records about this `peer` (a name, ID or ID prefix); may be repeated")
+	cli.NamesVar(fs, &f.groups, "group", "", "only records about this `group`; may be repeated")
 	fs.StringSliceVar(&f.events, "event", nil, "only these `events`, separated by commas: text (a "+
 		"log line), join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is "+
 		"back), leader, gap (records were lost) or status")

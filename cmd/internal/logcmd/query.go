@@ -29,9 +29,8 @@ func newLogQuery() *cobra.Command {
 		Short: "Search a stored log",
 		Long: `Search a log that "zyre log collect" has stored, and print the records that
 match all filters, oldest first. If more than --limit records match, only the
-newest are printed; use --first for the oldest. If you repeat a filter, a record
-can match any of its values. JSON and CSV that go to a file or a pipe include
-all matching records, unless you pass --limit or --first.`,
+newest are printed; use --first for the oldest. The default limit applies only
+to a terminal. If you repeat a filter, a record can match any of its values.`,
 		Example: `  zyre log query --db mesh.db --since 1h --level warning
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
@@ -45,8 +44,7 @@ all matching records, unless you pass --limit or --first.`,
 			case form.json && form.csv:
 				return console.Usagef("--json and --csv cannot be used together")
 			}
-			isForProgram := (form.json || form.csv) && !console.IsAnyTerminal(cmd.OutOrStdout())
-			if isForProgram && !first && !cmd.Flags().Changed("limit") { // A program would not read the note below.
+			if !console.IsAnyTerminal(cmd.OutOrStdout()) && !cmd.Flags().Changed("limit") { // A program would not read the note below.
 				limit = math.MaxInt
 				first = true
 			}

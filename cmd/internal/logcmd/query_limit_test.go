@@ -23,7 +23,7 @@ func TestTheDefaultLimitDoesNotCutOutputForPrograms(t *testing.T) {
 	}
 	check.NoError(t, s.Append(t.Context(), records))
 	check.NoError(t, s.Close())
-	for flags, want := range map[string]int{"--json": 150, "--csv": 150, "": 100, "--json --limit=100": 100, "--json --first": 100} {
+	for flags, want := range map[string]int{"--json": 150, "--csv": 150, "": 150, "--first": 150, "--json --limit=100": 100, "--first --limit=100": 100} {
 		code, stdout, stderr := clitest.Execute(t, "", append([]string{"log", "query", "--db", db}, strings.Fields(flags)...)...)
 		check.Equal(t, "exit code of "+flags, code, cli.ExitOK)
 		check.Equal(t, "records with "+flags, strings.Count(stdout, "pump"), want)

@@ -47,10 +47,10 @@ buffered.`,
 	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
 	fs.StringVar(&tail.level, "level", "", "print only records at this `level` or a more severe "+
 		"one: error, warning, info or debug (default: all)")
-	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text (a log line), "+
+	cli.NamesVar(fs, &tail.events, "event", "", "print only this `event`: text (a log line), "+
 		"join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is back), leader, "+
 		"gap (records were lost) or status; may be repeated")
-	fs.StringArrayVar(&tail.nodes, "node", nil, "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	cli.NamesVar(fs, &tail.nodes, "node", "", "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
 	tail.search.add(cmd)
 	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have buffered")
 	addFold(cmd, &tail.fold)

@@ -35,6 +35,22 @@ func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, err
 	return found, nil
 }
 
+// Select returns the peers that any of the words stands for: the nodes of a member or a role, all nodes of a name,
+// or the node with an ID or a prefix of one. A peer may be listed more than once.
+func Select(node *zyre.Node, peers []zyre.Peer, words []string) (selected []zyre.Peer) {
+	policy := hooks.Guard(node).Policy()
+	for _, word := range words {
+		found, _ := FindNodes(node, peers, word) // A word may match nobody yet.
+		if policy.IsRole(word) {
+			found = FilterPeers(peers, func(p zyre.Peer) bool { return policy.HasRole(console.KeyOf(node, p.Headers), word) })
+		} else if len(found) == 0 && !policy.IsReserved(word) {
+			found = peersNamed(peers, word)
+		}
+		selected = append(selected, found...)
+	}
+	return selected
+}
+
 // FindNode is like FindNodes, but picks one node. It prefers long-running nodes, then responsive
 // ones, then one that has the member's name.
 func FindNode(node *zyre.Node, peers []zyre.Peer, who string) (zyre.Peer, error) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -42,6 +43,22 @@ func TestTheNameOfAMemberMeansOnlyItsKey(t *testing.T) {
 	}
 	if got, err := FindNode(node, peers, "gw"); err != nil || got.ID != peers[2].ID {
 		t.Errorf("the one node of gw is %v: %v", got, err)
+	}
+}
+
+func TestSelectAcceptsMembersRolesAndNames(t *testing.T) {
+	members := meshtest.NewRoster(t, "", "b1 builder", "b2 builder", "laptop", "absent")
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
+	peers := []zyre.Peer{
+		{ID: zyre.ID{1}, Name: "w", Headers: keyHeaders(members, "b1")},
+		{ID: zyre.ID{2}, Name: "w", Headers: keyHeaders(members, "b2")},
+		{ID: zyre.ID{3}, Name: "builder", Headers: keyHeaders(members, "laptop")},
+		{ID: zyre.ID{4}, Name: "absent", Headers: keyHeaders(members, "laptop")},
+	}
+	for words, want := range map[string][]zyre.Peer{"builder": peers[:2], "b2 laptop": peers[1:], "w": peers[:2], "0100 absent nobody": peers[:1]} {
+		if got := Select(node, peers, strings.Fields(words)); !slices.EqualFunc(got, want, func(a, b zyre.Peer) bool { return a.ID == b.ID }) {
+			t.Errorf("%q means %v", words, got)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -57,6 +58,9 @@ func withClient(c *cobra.Command, exact bool, work func(context.Context, *Client
 		}
 		if err := engine.CheckKey(r.Prefix); err != nil && exact {
 			return &console.UsageError{Err: err}
+		}
+		if strings.HasSuffix(r.Prefix, "*") && !exact {
+			return console.Usagef("%q is a prefix, not a pattern: leave out the *", r.Prefix)
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			r.Mesh = m

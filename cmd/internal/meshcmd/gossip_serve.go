@@ -65,7 +65,7 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	}
 	cfg := zyre.Config{Interface: f.iface, GossipBind: f.bind, GossipConnect: f.connect}
 	var err error
-	cfg.Security, err = f.security.Security()
+	cfg.Security, err = f.security.Security(cli.IsHubOnHost(f.iface, f.bind, f.connect))
 	if err != nil {
 		return cfg, err
 	}

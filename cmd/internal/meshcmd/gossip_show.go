@@ -33,7 +33,7 @@ whole list within --wait.`,
 			if wait <= 0 {
 				return console.Usagef("--wait %v: must be positive", wait)
 			}
-			security, err := secure.Security()
+			security, err := secure.Security(cli.IsHubOnHost("", nil, args))
 			if err != nil {
 				return err
 			}

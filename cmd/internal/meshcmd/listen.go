@@ -69,7 +69,7 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")
-	cmd.Flags().StringArrayVar(&on, "on", nil, "run COMMAND for each `event` of this type; may be repeated")
+	cli.NamesVar(cmd.Flags(), &on, "on", "", "run COMMAND for each `event` of this type; may be repeated")
 	cmd.Flags().IntVar(&until.count, "count", 0, "stop after `N` events (default: never)")
 	flags.Add(cmd)
 	return cmd

@@ -67,7 +67,7 @@ func TestUsage(t *testing.T) {
 		"sub a a/#/b":          {2, "last level"},
 		"sub a --count -1":     {2, "negative"},
 		"sub a --for -1s":      {2, "negative"},
-		"sub home.* --for 1ms": {0, "are not wildcards: use + and #"},
+		"sub home.* --for 1ms": {2, "are not wildcards: use + and #"},
 	} {
 		code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), strings.Fields(line)...)...)
 		if code != want.code || !strings.Contains(stderr, want.text) {

@@ -76,7 +76,9 @@ func (s *subscriber) check() error {
 		if err := topic.CheckFilter(filter); err != nil {
 			return &console.UsageError{Err: err}
 		}
-		console.WarnAboutFilter(s.stderr, filter)
+		if err := console.CheckFilterSyntax(filter); err != nil {
+			return err
+		}
 	}
 	return nil
 }

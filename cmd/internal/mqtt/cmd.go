@@ -60,7 +60,7 @@ see "zyre roster --help".`,
 	fs.StringArrayVar(&c.cfg.Export, "export", nil, "send topics that match this `filter` to the broker;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.Import, "import", nil, "send topics that match this `filter` to the mesh;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.ImportRetained, "import-retained", nil, "like --import, but also import the retained messages\nthat match this `filter`, and retain them on the mesh")
-	fs.StringArrayVar(&c.cfg.Maps, "map", nil, "mirror the shared map with this `name` as retained\ntopics; may be repeated")
+	cli.NamesVar(fs, &c.cfg.Maps, "map", "", "mirror the shared map with this `name` as retained\ntopics; may be repeated")
 	fs.StringVar(&c.cfg.Prefix, "prefix", DefaultPrefix, "`topic` prefix for the online/offline status topics")
 	fs.IntVar(&c.cfg.MaxMessages, "buffer", DefaultMaxMessages, "buffer up to `N` messages in each direction")
 	fs.StringVar(&c.bufferSize, "buffer-size", "64MiB", "maximum `size` of the buffered messages in each direction")
@@ -88,7 +88,9 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	for _, filter := range slices.Concat(c.cfg.Export, c.cfg.Import, c.cfg.ImportRetained) {
-		console.WarnAboutFilter(cmd.ErrOrStderr(), filter)
+		if err := console.CheckFilterSyntax(filter); err != nil {
+			return err
+		}
 	}
 	c.cfg.Started = time.Now().UnixNano()
 	c.flags.ExtraHeaders = map[string]string{Header: c.cfg.Header()}

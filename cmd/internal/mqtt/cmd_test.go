@@ -51,13 +51,12 @@ func TestWaitsForTheBrokerAndAnnouncesItself(t *testing.T) {
 	}
 }
 
-func TestWarnsAboutForeignWildcards(t *testing.T) {
+func TestForeignWildcardsAreRefused(t *testing.T) {
 	broker := fmt.Sprintf("127.0.0.1:%d", hosttest.FreePort(t))
-	args := []string{"mqtt", "--broker", broker, "--export", "a/*", "--import", "b.>", "--import-retained", "c/*", "--json"}
-	bridge := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), args...)...)
-	bridge.Want(`"WAITING"`)
-	if code := bridge.Interrupt(); code != cli.ExitOK || strings.Count(bridge.Stderr.String(), "are not wildcards") != 3 {
-		t.Errorf("exit code %d, %s", code, bridge.Stderr)
+	for _, flag := range []string{"--export=a/*", "--import=b.>", "--import-retained=>"} {
+		if code, _, stderr := clitest.Execute(t, "", "mqtt", "--broker", broker, flag); code != cli.ExitUsage || !strings.Contains(stderr, "are not wildcards") {
+			t.Errorf("%s: exit code %d, %s", flag, code, stderr)
+		}
 	}
 }
 

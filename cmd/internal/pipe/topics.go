@@ -2,6 +2,7 @@ package pipe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 
@@ -78,9 +79,8 @@ type filterParams struct {
 // subscribe adds a filter. Adding it again has no effect.
 func (s *session) subscribe(p filterParams) (task, error) {
 	return task{lane: meshLane, run: func(context.Context) (any, error) {
-		console.WarnAboutFilter(s.rawStderr, p.Filter)
 		return emptyResult{}, s.addFilter(p.Filter)
-	}}, invalidParams(topic.CheckFilter(p.Filter))
+	}}, invalidParams(cmp.Or(topic.CheckFilter(p.Filter), console.CheckFilterSyntax(p.Filter)))
 }
 
 func (s *session) addFilter(filter string) error {

@@ -91,7 +91,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
-	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
+	cli.NamesVar(cmd.Flags(), &p.Expect, "expect", "", "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "replace another sender's files, or the mirror of another directory; "+
@@ -203,13 +203,8 @@ func refuseOpenMesh(flags *cli.MeshFlags, opt *Options) error {
 
 // checkExpect checks the flags that select devices, and returns the node's role in roll-outs.
 func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
-	opt.Expect, err = rollout.SplitExpected(opt.Expect)
 	selectsDevices := opt.Role != "" || len(opt.Expect) > 0
 	switch {
-	case err != nil:
-		return "", err
-	case opt.Role == "" && cmd.Flags().Changed("role"):
-		return "", console.Usagef("--role is empty: pass a role from zyre roster list")
 	case opt.Role != "" && opt.To != "":
 		return "", console.Usagef("--to sends to one peer, so it cannot be combined with --role")
 	case opt.Batch < 1 && cmd.Flags().Changed("batch"):

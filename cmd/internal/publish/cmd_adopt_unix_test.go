@@ -149,7 +149,7 @@ func TestAdoptNeedsAnExistingTopDirectory(t *testing.T) {
 	hosttest.Symlink(t, "tree", inbox+"/link")
 	for name, want := range map[string]string{
 		"missing": "no such directory", ".hidden": "hidden", ".filemq": "hidden", "link": "a link or a file", "file": "a link or a file",
-		"tree/sub": "not a top directory", "@crew": "not a top directory", "": "not a top directory", "../x": "not a top directory",
+		"tree/sub": "not a top directory", "@crew": "not a top directory", ".": "not a top directory", "../x": "not a top directory",
 		inbox + "/tree": "not a top directory",
 	} {
 		r := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "receive", inbox, "--archive", "--adopt=@crew/tree", "--adopt", name)...)

@@ -2,7 +2,6 @@ package rollout
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -12,31 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// SplitExpected splits the values of --expect into names and roles, which are separated by commas or
-// line breaks. It skips blank lines and byte order marks, because a value may be the text of a file.
-func SplitExpected(values []string) (words []string, err error) {
-	for _, value := range values {
-		lines := strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' || r == '\uFEFF' })
-		lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
-		if len(lines) == 0 {
-			return nil, console.Usagef("--expect %q: a name is empty", value)
-		}
-		for i, line := range lines {
-			if continues := i < len(lines)-1; continues {
-				line = strings.TrimSuffix(strings.TrimSpace(line), ",")
-			}
-			for word := range strings.SplitSeq(line, ",") {
-				word = strings.TrimSpace(word)
-				if word == "" {
-					return nil, console.Usagef("--expect %q: a name is empty", line)
-				}
-				words = append(words, word)
-			}
-		}
-	}
-	return words, nil
-}
 
 // resolver finds the devices that names and roles stand for. It remembers the last result for each.
 type resolver map[string][]engine.Device

@@ -18,22 +18,6 @@ func peerWith(name string, id zyre.ID, key curve.Key) *engine.Peer {
 	return &engine.Peer{Name: name, Claim: name, ID: id, Key: key}
 }
 
-func TestSplitExpected(t *testing.T) {
-	if got, err := SplitExpected([]string{"a, b c", "d"}); err != nil || !slices.Equal(got, []string{"a", "b c", "d"}) {
-		t.Errorf("got %q, %v", got, err)
-	}
-	for _, file := range []string{"a\nb c\nd", "\uFEFFa\r\n\r\n b c \r\nd\r", "a,\nb c, d\n \n", "\uFEFFa\n\uFEFFb c\rd"} {
-		if got, err := SplitExpected([]string{file}); err != nil || !slices.Equal(got, []string{"a", "b c", "d"}) {
-			t.Errorf("%q: got %q, %v", file, got, err)
-		}
-	}
-	for _, value := range []string{"a, ", "", "\uFEFF\r\n", "a\n,b"} {
-		if _, err := SplitExpected([]string{value}); err == nil {
-			t.Errorf("%q: an empty name is accepted", value)
-		}
-	}
-}
-
 func TestARemovedNameDoesNotFreezeTheOthers(t *testing.T) {
 	known, words := resolver{}, []string{"door", "lamp"}
 	_, err := known.resolve(access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "door"}, {Key: curve.Key{2}, Name: "lamp"}}), words, "")

@@ -1,12 +1,15 @@
 package rostercmd
 
 import (
+	"cmp"
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -81,13 +84,16 @@ is open, because its code would let the device join again.`,
 func newRoles() *cobra.Command {
 	var m syncFlags
 	cmd := &cobra.Command{
-		Use:   "roles NAME [ROLE...]",
+		Use:   "roles NAME ROLE...",
 		Short: "Set the roles of a member",
-		Long:  "Replace the roles of a member. If no ROLE is given, all its roles are removed.",
+		Long:  "Replace the roles of a member. To remove all of them, pass '' as the ROLE.",
 		Example: `  zyre roster roles office admin
   zyre roster roles gw gateway backup`,
 		Args: cli.Wants(1, -1, "the NAME of a member, and its roles"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				return m.missingRoles(args[0])
+			}
 			roles := splitRoles(args[1:])
 			return m.change(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.SetRoles(s.dir, args[0], roles...); err != nil {
@@ -104,4 +110,21 @@ func newRoles() *cobra.Command {
 	}
 	m.add(cmd)
 	return cmd
+}
+
+// missingRoles returns the error for "roster roles NAME", which users type to see the roles.
+func (m *syncFlags) missingRoles(name string) error {
+	dir, err := m.flags.RosterDir()
+	if err != nil {
+		return err
+	}
+	list, err := rosterfile.Dir(dir).Load()
+	if err != nil {
+		return err
+	}
+	state := "is not a member"
+	for _, member := range list.Policy.Owners(name) {
+		state = "has these roles: " + cmp.Or(strings.Join(member.Roles, ", "), "none")
+	}
+	return console.Usagef("%s %s\nTo replace them, list the new roles after the name. To erase them, pass '' instead.", console.Escape(name), state)
 }

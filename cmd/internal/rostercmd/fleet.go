@@ -44,8 +44,6 @@ func (f *fleetFlags) check(cmd *cobra.Command) error {
 		return console.Usagef("--previous requires --extend")
 	case has("count") && !isValidCount:
 		return console.Usagef("--count %d: must be 1 to %d", f.count, rosterfile.MaxMembers-1)
-	case has("readmit") && f.readmit == "":
-		return console.Usagef("--readmit is empty: pass the name of a removed member")
 	case has("for") && !has("count") && !f.extend && f.readmit != "":
 		return console.Usagef("--for requires --extend to change the saved invitation")
 	case has("for") && !has("count") && !f.extend:

@@ -166,9 +166,6 @@ func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 		}
 		return nil
 	}
-	if o.plan == "" {
-		return console.Usagef("--plan is empty: pass a file name")
-	}
 	// Only explicit flags override the plan's settings.
 	if !isSet("hosts") {
 		o.Hosts = 0

@@ -107,7 +107,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 	} else if err := t.check(); err != nil {
 		return err
 	}
-	if err := t.Exclude.Check(t.Source); err != nil {
+	if err := cmp.Or(t.Exclude.CheckSyntax(t.Source), t.Exclude.Check(t.Source)); err != nil {
 		return err
 	}
 	t.Exclude.WarnWith(func(text string) { log.Warn(text) })

@@ -3,6 +3,7 @@ package transfer
 import (
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -19,7 +20,7 @@ type InboxFlags struct {
 
 // Add registers the flags.
 func (f *InboxFlags) Add(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&f.from, "from", nil, "accept files only from this `peer`; may be repeated. "+
+	cli.NamesVar(fs, &f.from, "from", "", "accept files only from this `peer`; may be repeated. "+
 		"Members and roles from the roster, and names from --allow, are authenticated; any other name or "+
 		"ID can be forged")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")

@@ -145,9 +145,6 @@ func checkReceiveFlags(cmd *cobra.Command, r *Receiver, keeps *hooks.ContentOpti
 	if r.Deadline.Limit < 0 || r.Count < 0 {
 		return console.Usagef("--for and --count must not be negative")
 	}
-	if r.VersionFile == "" && cmd.Flags().Changed("version-file") {
-		return console.Usagef("--version-file is empty: pass the name of a file")
-	}
 	r.VersionFile = console.ExpandHome(r.VersionFile)
 	if !keeps.Archive && len(r.Adopt) > 0 {
 		return console.Usagef("--adopt needs --archive, because only such a receiver accepts a mirror")

@@ -1,6 +1,8 @@
 package transfer
 
 import (
+	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -47,6 +49,31 @@ func (l *Exclusions) Check(source string) error {
 		}
 	}
 	return nil
+}
+
+// CheckSyntax returns an error if a pattern was probably written for another tool, and matches nothing in the sources.
+func (l *Exclusions) CheckSyntax(sources ...string) error {
+	for _, e := range *l {
+		if err := console.CheckGlobSyntax("exclude", e.written); err != nil && !slices.ContainsFunc(sources, e.matchesIn) {
+			return err
+		}
+	}
+	return nil
+}
+
+// matchesIn reports whether the pattern matches a source, or anything in it.
+func (e exclusion) matchesIn(source string) bool {
+	source = console.ExpandHome(source)
+	info, err := os.Stat(source)
+	isFound := (&Exclusions{e}).MatchPath(source, err == nil && info.IsDir(), ".")
+	readings := (&Exclusions{e}).Below(source)
+	_ = fs.WalkDir(os.DirFS(source), ".", func(name string, entry fs.DirEntry, _ error) error { // The transfer reports errors.
+		if isFound = isFound || entry != nil && readings.covers(norm.NFC.String(name), entry.IsDir()); isFound {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return isFound
 }
 
 // MatchPath reports whether the patterns exclude a file or directory that is in no source, or one of the parents in

@@ -124,3 +124,23 @@ func TestExclusionsWarnOnceOfNestedMatches(t *testing.T) {
 		check.Equal(t, "warnings of "+patterns, warnings, want)
 	}
 }
+
+func TestAPatternInAnotherSyntaxMustMatchAName(t *testing.T) {
+	with, without := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, with, "deep/!x", "a,b/file")
+	hosttest.WriteFiles(t, without, "x", "a", "b")
+	for _, pattern := range []string{"!x", "a,b", "a,b/", "/a,b/*"} {
+		var l Exclusions
+		check.NoError(t, l.Set(pattern))
+		check.NoError(t, l.CheckSyntax(without, with))
+		check.Equal(t, pattern+" is refused", l.CheckSyntax(without, filepath.Join(without, "x"), filepath.Join(without, "none")) != nil, true)
+	}
+	var l Exclusions
+	check.NoError(t, l.Set("!x"))
+	check.NoError(t, l.CheckSyntax(filepath.Join(with, "deep", "!x"))) // an argument
+
+	l = nil
+	check.NoError(t, l.Set(`{!}x`))
+	check.NoError(t, l.CheckSyntax(without))
+	check.Equal(t, "the escaped pattern matches", l.Match("!x", false), true)
+}

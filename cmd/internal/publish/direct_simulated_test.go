@@ -100,6 +100,25 @@ func TestPublishToRetriesUntilAnOfferIsAcceptedOrRejected(t *testing.T) {
 	}
 }
 
+func TestPublishToContinuesSoonAfterItsReceiverWasBusy(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		ready := time.Now().Add(time.Minute)
+		s.serveOffers(func(context.Context, *service.Request) ([]byte, error) {
+			if time.Now().Before(ready) {
+				return nil, service.ErrBusy
+			}
+			return nil, nil
+		})
+		p := s.start("p", "publish SRC --to nas")
+		p.wantExit(t, 0)
+		p.wantText(t, "WARN", false)
+		if late := time.Since(ready); late > 3*time.Second {
+			t.Errorf("the file was accepted %v late", late)
+		}
+	})
+}
+
 func TestPublishToOffersFilesConcurrently(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.writeMany(100)

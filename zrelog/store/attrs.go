@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -75,12 +76,17 @@ func appendText(dst []byte, s string) []byte {
 	return append(append(append(dst, '"'), s...), '"')
 }
 
+// decoders saves the allocations of a new decoder, for loops over millions of records.
+var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
+
 // ParseAttrs parses the result of AppendAttrs. The error matches ErrCorrupt.
 func ParseAttrs(text []byte) (map[string]any, error) {
 	if len(text) == 0 {
 		return nil, nil
 	}
-	d := jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	d := decoders.Get().(*jsontext.Decoder)
+	defer decoders.Put(d)
+	d.Reset(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	v, err := parseValue(d)
 	attrs, isObject := v.(map[string]any)
 	if err != nil || !isObject && v != nil {

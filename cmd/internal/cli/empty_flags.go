@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -38,7 +39,9 @@ func rejectEmptyFlags(cmd *cobra.Command, _ []string) (err error) {
 		if isAllowed || overridesVariable || slices.Contains(harmlessFlags, f.Name) || slices.Contains(admissionFlags, f.Name) {
 			return
 		}
-		if values := valuesOf(f); len(values) == 0 || slices.Contains(values, "") {
+		_, isList := f.Value.(sliceValue)
+		isBlank := func(value string) bool { return strings.TrimSpace(value) == "" }
+		if values := valuesOf(f); (isList || f.Value.Type() == "string") && (len(values) == 0 || slices.ContainsFunc(values, isBlank)) {
 			err = console.Usagef("--%s is empty, as it would be with an unset variable: pass a value, or omit the flag", f.Name)
 		}
 	})

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"time"
 
@@ -43,9 +44,11 @@ func (l *listValue) Type() string       { return "stringArray" }
 func (l *listValue) String() string     { return strings.Join(*l, ",") }
 func (l *listValue) GetSlice() []string { return *l }
 
+type sliceValue interface{ GetSlice() []string }
+
 // valuesOf returns the value of a flag, or all values of one that may be repeated.
 func valuesOf(flag *pflag.Flag) []string {
-	if list, ok := flag.Value.(interface{ GetSlice() []string }); ok {
+	if list, ok := flag.Value.(sliceValue); ok {
 		return list.GetSlice()
 	}
 	return []string{flag.Value.String()}
@@ -62,16 +65,9 @@ type namesValue struct{ *listValue }
 // Set skips blank lines and byte order marks, because the value may be the text of a file.
 func (v *namesValue) Set(text string) error {
 	const ownComma = "\x00" // An argument cannot contain this byte.
-	text = strings.NewReplacer(`\,`, ownComma, "\r", "\n", "\uFEFF", "\n").Replace(text)
-	var lines []string
-	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	text = strings.NewReplacer(",\n", ",", "\n", ",").Replace(strings.Join(lines, "\n"))
-	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name == "" {
+	text = strings.NewReplacer(`\,`, ownComma, "\uFEFF", "\n").Replace(text)
+	for _, name := range regexp.MustCompile(`\s*[,\r\n]\s*`).Split(strings.TrimSpace(text), -1) {
+		if name == "" {
 			return errors.New("a name is empty")
 		}
 		*v.listValue = append(*v.listValue, strings.ReplaceAll(name, ownComma, ","))

@@ -81,7 +81,7 @@ func TestNames(t *testing.T) {
 			t.Errorf("%q: got %q, %v", values, got, err)
 		}
 	}
-	for _, value := range []string{"a, ", "", "\uFEFF\r\n", "a\n,b"} {
+	for _, value := range []string{"a, ", "", "\uFEFF\r\n", "a,,b"} {
 		if _, err := split(value); err == nil {
 			t.Errorf("%q: an empty name is accepted", value)
 		}

@@ -3,7 +3,6 @@ package logcmd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -66,8 +65,7 @@ func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(co
 
 // filter converts the flags to a store filter.
 func (f *filterFlags) filter() (store.Filter, error) {
-	filter := store.Filter{NodeNames: f.nodes, PeerNames: f.peers, Groups: f.groups, Text: f.text}
-	filter.Not = slices.DeleteFunc(slices.Clone(f.not), func(text string) bool { return text == "" })
+	filter := store.Filter{NodeNames: f.nodes, PeerNames: f.peers, Groups: f.groups, Text: f.text, Not: f.not}
 	now := time.Now()
 	var err error
 	filter.Since, err = parseWhen(f.since, now)

@@ -79,6 +79,7 @@ func NewCommand() *cobra.Command {
 				}
 			}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
+				conn.IsOpen = flags.IsOpen()
 				return conn.Serve(ctx, m, &flags.Shutdown, flags.Reporter(), events)
 			})
 			return exitWith(cmd, conn.Close(cmd.Context(), err))

@@ -40,6 +40,7 @@ type Conn struct {
 	// RefuseOpenMesh is asked before a request lets peers do what only trusted ones may. It has the meaning of
 	// cli.MeshFlags.RefuseOpenMesh, and must be set if the client may send "receive".
 	RefuseOpenMesh func(risk string) error
+	IsOpen         bool // see cli.MeshFlags.IsOpen
 
 	in     io.Reader
 	out    *output

@@ -89,6 +89,8 @@ func TestInvalidDeviceRequests(t *testing.T) {
 			{"inbox", `"service":"a.b"`, "a.b"},
 			{"inbox", `"tries":-1`, "tries -1"},
 			{"receive", `"dir":"a","command":["a"],"confirm":true`, "cannot be used together"},
+			{"call", `"service":"a","to":""`, "to is empty"},
+			{"receive", `"dir":"a","from":[]`, "from is empty"},
 			{"receive", `"dir":"a","command":[]`, "command is empty"},
 			{"receive", `"dir":"a","command":"a"`, "an array"},
 			{"receive", `"dir":"a","command":["no-such-program"]`, "no-such-program"},

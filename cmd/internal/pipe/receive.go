@@ -27,6 +27,7 @@ const receiveLane = "receive"
 // fileReceiver is the state of the method "receive".
 type fileReceiver struct {
 	refuseOpenMesh func(risk string) error // Conn.RefuseOpenMesh
+	isOpen         bool                    // Conn.IsOpen
 
 	dir string // empty until it has started; only the tasks of receiveLane use it
 	err error  // why it has stopped; read it after the workers have finished
@@ -52,6 +53,8 @@ func (p *receiveParams) check() error {
 		return errorf(codeParams, "drain needs a command")
 	case p.MaxFile.isZero() || p.MaxInbox.isZero():
 		return errorf(codeParams, "max_file and max_inbox must be greater than 0: omit them for no limit")
+	case p.From != nil && len(p.From) == 0:
+		return errorf(codeParams, "from is empty: list the publishers, or omit it to accept all")
 	case p.Command == nil:
 		return nil
 	case len(p.Command) == 0:
@@ -113,7 +116,7 @@ func (s *session) receive(p receiveParams) (task, error) {
 			return nil, errors.Join(err, s.node.Leave(group))
 		}
 		s.files.dir = p.Dir
-		if s.node.Curve() == nil && p.risk() == "" {
+		if s.files.isOpen && p.risk() == "" {
 			warn(s.stderr, "this mesh is open: anybody on this network can put files into %s", p.Dir)
 		}
 		return emptyResult{}, nil

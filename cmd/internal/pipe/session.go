@@ -150,7 +150,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 		running:     make(chan struct{}, maxRunningCalls),
 		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]*offer{}},
 		maps:        openMaps{byName: map[string]*openMap{}},
-		files:       fileReceiver{refuseOpenMesh: c.RefuseOpenMesh},
+		files:       fileReceiver{refuseOpenMesh: c.RefuseOpenMesh, isOpen: c.IsOpen},
 		lanes:       lanes{busy: map[string]*lane{}},
 	}
 }

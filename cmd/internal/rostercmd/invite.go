@@ -195,9 +195,7 @@ only after it has found the inviter.`,
 		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
 		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if serial = strings.TrimSpace(serial); serial == "" && cmd.Flags().Changed("serial") {
-				return console.Usagef("--serial is empty: omit it to derive the name from this device's key")
-			}
+			serial = strings.TrimSpace(serial)
 			if err := rosterfile.CheckSerial(serial); err != nil {
 				return console.Usagef("%v", err)
 			}

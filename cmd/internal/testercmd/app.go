@@ -117,11 +117,6 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 
 // validate checks the values of the flags.
 func (o *appOptions) validate(cmd *cobra.Command) error {
-	for _, name := range []string{"ready", "check", "workload"} {
-		if flag := cmd.Flag(name); flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
-			return console.Usagef("--%s is empty: pass a shell command", name)
-		}
-	}
 	switch {
 	case o.Hosts < 1 || o.Hosts > apptest.MaxHosts:
 		return console.Usagef("--hosts %d: must be from 1 to %d", o.Hosts, apptest.MaxHosts)

@@ -41,13 +41,8 @@ type nestedWarning struct {
 // ExcludeUsage is the help text of --exclude.
 const ExcludeUsage = "leave out the files and directories that match `GLOB`; without a slash, it matches at any depth; may be repeated"
 
-// String returns the last pattern.
-func (l *Exclusions) String() string {
-	if len(*l) == 0 {
-		return ""
-	}
-	return (*l)[len(*l)-1].written
-}
+// String returns no default for the help.
+func (l *Exclusions) String() string { return "" }
 
 // Type names the kind of flag.
 func (l *Exclusions) Type() string { return "stringArray" }

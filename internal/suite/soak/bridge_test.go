@@ -288,8 +288,12 @@ func playSites(t *testing.T, lan *zyretest.LAN, seed uint64, lossy bool, play fu
 	time.Sleep(90 * time.Second)
 	w.a.check(t, w.b, lossy)
 	w.b.check(t, w.a, lossy)
-	if lost := w.a.losses[0].of("a") + w.a.losses[0].of("b") + w.b.losses[0].of("a") + w.b.losses[0].of("b"); lost > 0 && !lossy {
-		t.Errorf("the bridges have logged %d lost shouts", lost)
+	for _, s := range []*site{w.a, w.b} {
+		for i := range s.losses {
+			if lost := s.losses[i].of("a") + s.losses[i].of("b"); lost > 0 && !lossy {
+				t.Errorf("bridge %d of site %s has logged %d lost shouts", i, s.name, lost)
+			}
+		}
 	}
 	return w
 }

@@ -63,7 +63,7 @@ linters:
         # The chat's protocol reaches the mesh through the public packages. The others only store files, fold text, sort, count,
         # wait, or have its name. Package chat, which wraps it, also needs hooks, and is not covered by this rule.
         chat:
-          files: ["**/internal/talk/*.go", "**/internal/talk/{attachments,history,model,outbox,people}/*.go", "!$test"]
+          files: ["${base-path}/internal/chat/{talk,attachments,history,model,outbox,people}/*.go", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -75,33 +75,26 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/internal/bridge/mark$
-            - github.com/zyremesh/go-zyre/internal/talk/attachments$
-            - github.com/zyremesh/go-zyre/internal/talk/history$
-            - github.com/zyremesh/go-zyre/internal/talk/model$
-            - github.com/zyremesh/go-zyre/internal/talk/outbox$
-            - github.com/zyremesh/go-zyre/internal/talk/people$
-            - github.com/zyremesh/go-zyre/internal/talk/photo$
-            - github.com/zyremesh/go-zyre/internal/talk/meshdir$
-            - github.com/zyremesh/go-zyre/internal/talk/retention$
-            - github.com/zyremesh/go-zyre/internal/backoff$
-            - github.com/zyremesh/go-zyre/internal/clock$
-            - github.com/zyremesh/go-zyre/internal/disk$
-            - github.com/zyremesh/go-zyre/internal/disk/appendfile$
-            - github.com/zyremesh/go-zyre/internal/boxfile$
-            - github.com/zyremesh/go-zyre/internal/disk/formats$
-            - github.com/zyremesh/go-zyre/internal/disk/jsonfile$
-            - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
-            - github.com/zyremesh/go-zyre/internal/disk/tempdir$
-            - github.com/zyremesh/go-zyre/internal/fairshare$
-            - github.com/zyremesh/go-zyre/internal/goroutine$
-            - github.com/zyremesh/go-zyre/internal/naming$
-            - github.com/zyremesh/go-zyre/internal/order$
-            - github.com/zyremesh/go-zyre/internal/discovery/peerwait$
-            - github.com/zyremesh/go-zyre/internal/text/usertext$
+            - github.com/zyremesh/go-zyre/internal/chat/
+            - github.com/zyremesh/go-zyre/internal/base/backoff$
+            - github.com/zyremesh/go-zyre/internal/base/clock$
+            - github.com/zyremesh/go-zyre/internal/base/disk$
+            - github.com/zyremesh/go-zyre/internal/base/disk/appendfile$
+            - github.com/zyremesh/go-zyre/internal/letters/boxfile$
+            - github.com/zyremesh/go-zyre/internal/base/disk/formats$
+            - github.com/zyremesh/go-zyre/internal/base/disk/jsonfile$
+            - github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile$
+            - github.com/zyremesh/go-zyre/internal/base/disk/tempdir$
+            - github.com/zyremesh/go-zyre/internal/base/fairshare$
+            - github.com/zyremesh/go-zyre/internal/base/goroutine$
+            - github.com/zyremesh/go-zyre/internal/base/naming$
+            - github.com/zyremesh/go-zyre/internal/base/order$
+            - github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait$
+            - github.com/zyremesh/go-zyre/internal/base/text/usertext$
         # The parts of the library import only what is below them: the core without package zyre, and
-        # pure engines. talk and zrelog are built on the layers, and tests may use anything.
+        # pure engines. chat and zrelog are built on the layers, and tests may use anything.
         parts:
-          files: ["${base-path}/internal/**", "!${base-path}/internal/{talk,zrelog,testing,suite}/**", "!$test"]
+          files: ["${base-path}/internal/**", "!${base-path}/internal/{chat,zrelog,zyretest,testing,suite}/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/zyremesh/go-zyre/internal/
@@ -111,6 +104,29 @@ linters:
             - github.com/zyremesh/go-zyre/link$
             - github.com/zyremesh/go-zyre/filemq/engine$
           deny: [{pkg: github.com/zyremesh/go-zyre, desc: "pass plain values, or move the code to its user"}]
+        # The directories of internal are ordered like the public packages: base, then the core, then the layers.
+        base:
+          files: ["${base-path}/internal/base/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/zyremesh/go-zyre/internal/base/
+            - github.com/zyremesh/go-zyre/zre$
+            - github.com/zyremesh/go-zyre/curve$
+          deny: [{pkg: github.com/zyremesh/go-zyre, desc: a helper in base knows no subsystem}]
+        below-zyre:
+          files: ["${base-path}/{zre,curve,node,beacon,link,internal/curve,internal/node,internal/link}/**", "${base-path}/gossip/*.go", "!$test"]
+          deny: [{pkg: github.com/zyremesh/go-zyre/internal/zyre/, desc: move it to internal/node or internal/link}]
+        core:
+          files: ["${base-path}/{zre,curve,node,gossip,beacon,link,zyre,internal/curve,internal/node,internal/link,internal/zyre}/**", "!$test"]
+          deny:
+            - {pkg: github.com/zyremesh/go-zyre/internal/bridge/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/chat/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/content/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/letters/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/roster/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/service/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/shared/, desc: the core knows no layer}
+            - {pkg: github.com/zyremesh/go-zyre/internal/zrelog/, desc: the core knows no layer}
         # Flag parsing stays out of the files with an application's logic.
         flags:
           files: ["!${base-path}/cmd/zyre/*.go", "!${base-path}/cmd/internal/{cli,clitest,menu}/*.go", "!**/*cmd/*.go", "!**/{cmd,cmd_*}.go", "!$test"]
@@ -120,10 +136,10 @@ linters:
           files: ["!${base-path}/cmd/**", "!$test"]
           deny: [{pkg: charm.land, desc: only applications draw on terminals}]
         databases:
-          files: ["!${base-path}/cmd/**", "!**/internal/talk/outbox/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/{boxfile,disk/sqlitefile}/*.go", "!$test"]
+          files: ["!${base-path}/cmd/**", "!**/internal/chat/outbox/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/{letters/boxfile,base/disk/sqlitefile}/*.go", "!$test"]
           deny:
-            - {pkg: github.com/zyremesh/go-zyre/internal/disk/sqlitefile, desc: it links SQLite}
-            - {pkg: github.com/zyremesh/go-zyre/internal/boxfile, desc: it links SQLite}
+            - {pkg: github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile, desc: it links SQLite}
+            - {pkg: github.com/zyremesh/go-zyre/internal/letters/boxfile, desc: it links SQLite}
             - {pkg: modernc.org/sqlite, desc: not every program keeps a database}
             - {pkg: github.com/jackc/pgx, desc: not every program keeps a database}
         bridges:

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/loglimit"
-	"github.com/zyremesh/go-zyre/internal/preset"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
+	"github.com/zyremesh/go-zyre/internal/base/loglimit"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // DefaultPort is the UDP port of beacons, registered as ZRE-DISC

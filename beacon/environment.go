@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // DefaultSelector returns the value of the environment variable ZYRE_INTERFACE, or else that of

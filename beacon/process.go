@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // shared holds what all Beacons of this process share. It is empty when none

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // Report describes the state of a Beacon at one moment.

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // Path is one address of one interface that sends beacons. Compare Paths with ==.

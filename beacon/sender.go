@@ -11,7 +11,7 @@ import (
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
 )
 
 // MaxPayload is the maximum size of datagrams, sent or received, in bytes. ZRE beacons are 22 or 54

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 const (

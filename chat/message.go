@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // A Message is a snapshot of a message in a room or a private conversation.

@@ -5,8 +5,8 @@ import (
 	"path"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 )
 
 // announcedModes contains the permission bits that a mirror has last announced for each file and directory. An audit

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/base/order"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 // A download in pieces continues after its publisher has left, so it could overwrite a version that was

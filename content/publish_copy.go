@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // publishCopy implements hooks.Content.PublishCopy.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // recoverReceipts reports damaged receipts, and rebuilds those that it can. A failure is only logged,

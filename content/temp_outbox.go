@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 )
 
 // tempOutboxPrefix begins the names of temporary directories for nodes without

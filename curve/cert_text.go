@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 )
 
 // maxCert is the maximum size of a certificate file, in bytes.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 )
 
 // maxListed is the maximum number of keys in one list.

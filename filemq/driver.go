@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/files/packing"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/loglimit"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/content/packing"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/loglimit"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
+	"github.com/zyremesh/go-zyre/internal/link/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
 )
 

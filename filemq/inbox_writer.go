@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // maxCommits limits the concurrent commits. They share disk flushes, so more concurrency means fewer

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/packing"
+	"github.com/zyremesh/go-zyre/internal/content/packing"
 )
 
 // pack compresses loaded data. It returns nil if the data should be sent uncompressed.

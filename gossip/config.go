@@ -3,8 +3,8 @@ package gossip
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -3,8 +3,8 @@ package gossip
 import (
 	"cmp"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/order"
 )
 
 // Tuple is a snapshot of one tuple.

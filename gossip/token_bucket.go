@@ -3,7 +3,7 @@ package gossip
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // tokenBucket is a rate limiter. It allows a burst of events, and one more after each interval.

@@ -3,7 +3,7 @@ package lease
 import (
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 )
 
 // voterEndpoint returns the full name of an endpoint of a lease's voters.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 )
 
 func TestCheck(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/boxfile"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -9,7 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // Under the race detector, pools drop objects at random, so these tests run without it.

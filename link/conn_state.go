@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/link/budget"
 )
 
 // The states of a Conn. It begins open, and may be draining or broken before it is closed.

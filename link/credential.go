@@ -14,7 +14,7 @@ import (
 	"github.com/go-zeromq/zmq4"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // Credentials lets a client that the server does not know present a document, such as a signed roster,

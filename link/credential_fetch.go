@@ -12,7 +12,7 @@ import (
 	"github.com/go-zeromq/zmq4"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // A fetch is the reverse of a presentation: a client that does not know the server asks for the server's

@@ -12,7 +12,7 @@ import (
 	"github.com/go-zeromq/zmq4"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/link/record"
 )
 
 // Curve is the CURVE mechanism: everything after the greeting is encrypted, and both ends

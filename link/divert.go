@@ -6,8 +6,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // divertProperty is the property of READY by which a Listener announces Config.Divert. Its value

@@ -4,7 +4,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
 )
 
 // listenDiverting is like listen, and also returns the connections that start with a preamble.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 )
 
 // Encoded messages of any size keep their order among each other, and among messages that are copied.

@@ -3,7 +3,7 @@ package link
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // expectTraffic sets the deadline that follows from a PING, if nothing has come since. It

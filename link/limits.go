@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
 )
 
 // Limits restricts the memory and time that a peer can consume. If a field is zero, its default is used.

@@ -4,7 +4,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // A writer must report progress even while a slow link takes minutes to accept a batch. Normally, it

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // exactConn claims to be a connection of a simulated network, whose writes return exact counts.

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/transport/bufpool"
+	"github.com/zyremesh/go-zyre/internal/link/bufpool"
 )
 
 // readBuf is the memory that a reader borrows while there is something to read.

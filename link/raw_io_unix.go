@@ -8,7 +8,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // rawConn returns the descriptor of a TCP connection, to read and write without blocking. It

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // rawWriter writes to a connection.

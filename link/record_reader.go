@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/link/record"
 )
 
 // With the record layer, the reader decrypts into the memory that a read would fill on an

@@ -3,7 +3,7 @@ package link
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/link/record"
 )
 
 // With the record layer, the writer's batch holds plaintext, exactly as on an unencrypted

@@ -3,7 +3,7 @@ package link
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/link/record"
 )
 
 // If a payload counted earlier, the writer would end its batch with the last record half sent.

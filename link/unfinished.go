@@ -3,9 +3,9 @@ package link
 import (
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/link/budget"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // Opening limits the size of a peer's messages until the peer has introduced itself, as with HELLO

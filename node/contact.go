@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // A contact is any sign that TCP works between this node and a peer: a message, a report or a completed

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/framing"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // Pausing a connection also blocks the calls and lease renewals on it. A receiver whose application

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/framing"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -1,6 +1,6 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import "github.com/zyremesh/go-zyre/internal/base/mono"
 
 // This file decides whether a peer has left without GOODBYE, and how long its session waits for a lost
 // connection.

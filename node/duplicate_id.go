@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/transport/zone"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/link/zone"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

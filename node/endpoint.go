@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
+	"github.com/zyremesh/go-zyre/internal/link/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

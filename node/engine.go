@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // helloDeadline returns when to repeat our HELLO to a peer that has not entered, or mono.Never.

@@ -1,6 +1,6 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import "github.com/zyremesh/go-zyre/internal/base/mono"
 
 // hintLoad is the state machine that limits the peers that are known only by hints, and their dials. It
 // caches its counts: counting scans all peers, which a burst of hints must not cause for each hint.

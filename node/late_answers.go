@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // When many nodes start together, their dials wait for the CPU, and peers answer HELLO late. A reverse

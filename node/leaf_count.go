@@ -3,8 +3,8 @@ package node
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/node/leaves"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

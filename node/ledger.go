@@ -1,8 +1,8 @@
 package node
 
 import (
-	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // The intervals and timeouts of Config.LowPower. Peers do not need the same setting.

@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // A lossless session survives every outage that is shorter than Config.Expired. A healthy peer is silent

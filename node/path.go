@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/zone"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/zone"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // pingTracker records the PINGs that a peer has not answered. A PING tests our mailbox and the peer's

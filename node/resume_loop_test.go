@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 func TestFutileResumesLastLongerIfAPartArrives(t *testing.T) {

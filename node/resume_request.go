@@ -3,7 +3,7 @@ package node
 import (
 	"net/netip"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // This file is the sender's side of resuming a session. resume_accept.go is the receiver's side, and

@@ -1,7 +1,7 @@
 package node
 
 import (
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

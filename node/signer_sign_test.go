@@ -3,7 +3,7 @@ package node
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // unshifted lists the times that a stall does not shift, with the reason.

@@ -1,6 +1,6 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import "github.com/zyremesh/go-zyre/internal/base/mono"
 
 // A static endpoint with a host name may lead elsewhere at any time. When the connection to its peer
 // fails, the endpoint is therefore dialed on its own, beside the redials of the peer's last address. It

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/framing"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -3,8 +3,8 @@ package node
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // Durations that are not configurable. Timeouts that wait for a peer grow with its round-trip

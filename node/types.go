@@ -1,9 +1,9 @@
 package node
 
 import (
-	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 )
 
 // Time is an int64 that counts nanoseconds since an epoch of the driver's choice. It must come from a

@@ -1,7 +1,7 @@
 package roster
 
 import (
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
 )
 
 // checkDir applies a newer roster from the directory, or rewrites the directory's roster if that is

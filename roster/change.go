@@ -3,7 +3,7 @@ package roster
 import (
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
 )
 
 // Init creates a new roster, whose owner and first member has the given name. It stores the roster

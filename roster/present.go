@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
 )
 
 // presentBackoff is the delay before a node presents its roster to the same member again.

@@ -5,8 +5,8 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 // store holds the newest roster that a node knows, and keeps its directory at least as new. It is not

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/reentry"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 )
 
 // handlerContext is the context of a handler. Many handlers never wait for their context, so it creates

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/namesake"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

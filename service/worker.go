@@ -1,7 +1,7 @@
 package service
 
 import (
-	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 )
 

@@ -5,8 +5,8 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 )
 
 // The CPU time of the steps of a listing.

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 )
 
 // markSize is the number of bytes that identify a write: the length and checksum of its first record.

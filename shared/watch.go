@@ -7,8 +7,8 @@ import (
 	"iter"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 

@@ -1,7 +1,7 @@
 package tester
 
 import (
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/node"
 )
 

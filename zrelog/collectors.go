@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
-	"github.com/zyremesh/go-zyre/internal/transport/zone"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/link/loopback"
+	"github.com/zyremesh/go-zyre/internal/link/zone"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )

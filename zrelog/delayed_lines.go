@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/logack"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logack"
 	"github.com/zyremesh/go-zyre/link"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
-	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/node/leaves"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
 )
 
 const (

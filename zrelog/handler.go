@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 )
 
 // Handler returns a slog.Handler that sends log lines to the collectors, as records with the event Text.

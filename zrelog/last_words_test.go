@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logack"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -2,7 +2,7 @@ package zrelog
 
 import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/transport/zone"
+	"github.com/zyremesh/go-zyre/internal/link/zone"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

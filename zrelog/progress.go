@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/logack"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logack"
 )
 
 // hold implements hooks.Reporter.Hold.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logack"
 )
 
 func TestAnAckCoversOnlyWhatWasSent(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // barrierPoll is how often barrier checks for the peers' answers.

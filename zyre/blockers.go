@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/zyremesh/go-zyre/internal/eventqueue"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/zyre/eventqueue"
 	"github.com/zyremesh/go-zyre/node"
 )
 

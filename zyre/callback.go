@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 )
 
 // Handle functions and observers run under Node.mu, which orders them with the engine and costs no

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 )
 
 // ConfigError reports an invalid field of a Config. Config.Check and Start return it;

@@ -3,7 +3,7 @@ package zyre
 import (
 	"net/netip"
 
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/link/budget"
 )
 
 // contact is the driver's state for another node before their session begins. A dial is urgent if

@@ -3,7 +3,7 @@ package zyre
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/zyre/diagnosis"
 	"github.com/zyremesh/go-zyre/node"
 )
 

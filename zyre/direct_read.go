@@ -1,6 +1,6 @@
 package zyre
 
-import "github.com/zyremesh/go-zyre/internal/eventqueue"
+import "github.com/zyremesh/go-zyre/internal/zyre/eventqueue"
 
 const (
 	// directReadAfter is the number of consecutive reads of one connection that a

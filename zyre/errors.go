@@ -3,7 +3,7 @@ package zyre
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 	"github.com/zyremesh/go-zyre/node"
 )
 

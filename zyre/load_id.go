@@ -6,9 +6,9 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 )
 
 // maxIDFile limits an ID file in bytes. Every form of an ID fits, with blanks around

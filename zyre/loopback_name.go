@@ -7,8 +7,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/loopback"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // errLoopbackName is the error of a dial to a host name that another node has supplied, and that

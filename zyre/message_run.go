@@ -1,7 +1,7 @@
 package zyre
 
 import (
-	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/zyre/eventqueue"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 )
 
 // tunnelNetwork is a Network with only the required features: no broadcasts, no CloseWrite, and its own

@@ -3,7 +3,7 @@ package zyre
 import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/transport/zone"
+	"github.com/zyremesh/go-zyre/internal/link/zone"
 	"github.com/zyremesh/go-zyre/node"
 )
 

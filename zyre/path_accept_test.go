@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/link/netif"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // signed returns p as the node from would send it to the node to.

@@ -9,9 +9,9 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 )
 
 // Publish sends payload to every matching subscription in the mesh, including those of this node. A

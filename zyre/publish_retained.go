@@ -3,7 +3,7 @@ package zyre
 import (
 	"context"
 
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 )
 
 // PublishRetained publishes the current value of a topic, and keeps it for subscriptions that start later.

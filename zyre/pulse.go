@@ -3,8 +3,8 @@ package zyre
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // pulseInterval is the longest time between two pulses, unless the engine sleeps for longer.

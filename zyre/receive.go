@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/eventqueue"
-	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
+	"github.com/zyremesh/go-zyre/internal/zyre/eventqueue"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/link/budget"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 )
 
 // relayedToSiblings is how many connections a peer can always have to the other nodes of a target's

@@ -3,7 +3,7 @@ package zyre
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/zyre/diagnosis"
 )
 
 // Report is a snapshot that explains why peers can or cannot reach each other.

@@ -7,13 +7,13 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
-	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/stream"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/budget"
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
+	"github.com/zyremesh/go-zyre/internal/node/leaves"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/internal/zyre/stream"
 	"github.com/zyremesh/go-zyre/node"
 )
 

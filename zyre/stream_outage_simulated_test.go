@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"

@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
+	"github.com/zyremesh/go-zyre/internal/zyre/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 )
 
 // readerPause is how long a producer yields to a reader that is falling behind. It has to sleep: after

@@ -3,9 +3,9 @@ package zyre
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 	"github.com/zyremesh/go-zyre/node"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
-	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/node/leaves"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/namesake"
 )
 
 // waiters has the signals for calls that wait. Guarded by Node.mu.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 )
 
 // WaitDiscovery blocks until the nodes that were online at Start have entered. A new node has no peers, so

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // maxWatchedEvents is the length from which the queue of WatchPeers drops pairs of Enter and Exit.

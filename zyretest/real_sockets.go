@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 )
 
 // Go has no hook for the sockets that a program opens itself. Three checks find them: refuseDials

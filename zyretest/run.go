@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 )
 
 // stopTimeout is the virtual time that a program or a goroutine may take to end.

@@ -7,7 +7,7 @@ libraries=(./zyre/... ./gossip/... ./filemq/... ./content/... ./cmd/internal/exe
 packages_portable=(./zrelog ./zrelog/collector ./filemq ./cmd/internal/execute) # step mac has the core
 packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/internal/pieces)
-packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/internal/wire ./{filemq,internal/service,internal/shared,lease/internal}/engine)
+packages_big_endian=(./zre ./link ./curve ./internal/link/record ./filemq/internal/wire ./{filemq,internal/service,internal/shared,lease/internal}/engine)
 max_device_bytes=28500000
 
 # cross: everything compiles and links for other platforms, without a C compiler, and the tests pass vet on systems

@@ -22,7 +22,7 @@ session_limits='^Test(AnOutageJust|AResetAndAnOutageJust|ASessionWaitsForAnother
 race_flags=(-race "$no_dwarf" -gcflags=modernc.org/{sqlite/lib,libc,memory}="-race=false -dwarf=false")
 
 # applications matches the packages that step race leaves to step race_apps.
-applications='^./(cmd|chat|examples|tester|internal/(talk|suite))(/|$)'
+applications='^./(cmd|chat|examples|tester|internal/(chat|suite))(/|$)'
 
 # need_test_tools installs the programs without which some tests are skipped, as they are in step test.
 need_test_tools() {
@@ -106,7 +106,7 @@ step_race_apps() {
 	mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -E "$applications")
 	compile_for_races "${packages[@]}"
 	test_for_races -skip '^TestADayInTheOffice$' "${packages[@]}"
-	test_for_races -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/talk
+	test_for_races -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/chat/talk
 	test_for_races -run 'TestOneSeedIsOneRun$' ./tester
 }
 

@@ -73,6 +73,6 @@ jobs:
       - run: >-
           go test ./zre ./node ./gossip ./zyre/internal/relay ./filemq ./filemq/{engine,memstore,internal/wire}
           ./internal/{service,shared}/engine ./{shared,letters,lease}/internal/...
-      - run: go test ./beacon ./link ./zyre ./internal/transport/{stream,tunnel}
+      - run: go test ./beacon ./link ./zyre ./internal/zyre/stream ./internal/link/tunnel
       - run: go test -run Glob ./cmd/internal/menu
       - run: go test -tags long -run Rotat ./cmd/internal/logcmd ./internal/zrelog/logfile

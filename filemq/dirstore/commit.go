@@ -11,9 +11,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // maxGroupedSize is the size, in bytes, up to which a file is flushed by its group. A larger one is

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // A visible name may still be lost in a power cut: its commit is in progress or has failed, an earlier

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // A testGroup commits files as exactly one group, in the order in which they were added. Each file

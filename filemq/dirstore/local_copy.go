@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // A file cannot always be renamed from partDirName to its name: its directory may be below a mount point,

@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // ownedDirsBelow implements hooks.Store.OwnedDirs.

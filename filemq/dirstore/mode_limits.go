@@ -8,7 +8,7 @@ import (
 	"path"
 	"runtime"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // Even a store that does not preserve modes keeps a private source private. A new entry gives group and others no

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // A file system may treat the Unicode normalization forms of a name as equal, and HFS+ lists another form than the

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unique"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // Users restrict, replace or remove a secret before they open its directory, but the directory's new mode arrives with

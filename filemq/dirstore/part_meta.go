@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 )
 
 // partMeta persists the received ranges of a partial file, so that a later Store can resume it. The

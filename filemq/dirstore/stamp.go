@@ -4,8 +4,8 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
 )
 
 // stamp detects changes to a file without reading it. A write changes mtime and ctime; cp -p and

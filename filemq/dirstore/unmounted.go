@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 

@@ -3,8 +3,8 @@ package engine
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/internal/files/treeentry"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // A client that sends X-ARCHIVE accepts links and hidden names, and applies the time in a message with the

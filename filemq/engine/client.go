@@ -5,9 +5,9 @@ import (
 	"math/rand/v2"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/content/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // Client is the state of one client. See the package comment.

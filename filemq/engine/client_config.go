@@ -3,8 +3,8 @@ package engine
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
 )
 
 // ClientConfig configures a Client. It is read only once, by [NewClient].

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/content/idlewatch"
 )
 
 // sendHeartbeat sends HUGZ.

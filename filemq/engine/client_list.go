@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // A list of files that does not fit into one ICANHAZ is sent in several, all but the last with X-MORE. The

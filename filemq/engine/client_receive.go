@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // incomingFile is a file that is being received, or a deletion in progress.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // subState is the state of a subscription.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
 )
 
 // The option of RFC 35, and the options and headers of this library.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
 )
 
 // A client that sends X-MODES gets Entry.Modes in the header "modes" of each file. If no content

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // Clients can download large files in pieces from several peers, over separate connections. The

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 func parseLink(l *enginetest.Line) Link { return Link(l.Numbered()) }

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/files/sendgate"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/content/sendgate"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // Server is the state of one server. See the package comment.

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // cacheUnit is the number of path bytes that count as one more entry. A name of one byte below a

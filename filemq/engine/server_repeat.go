@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // A server sends each change to a client once. If a comparison of the trees shows that the client lacks one after all,

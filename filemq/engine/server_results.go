@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // A client that sends X-RESULTS can report what it has stored. A server that wants to know adds the header

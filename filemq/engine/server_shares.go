@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/internal/fairshare"
+import "github.com/zyremesh/go-zyre/internal/base/fairshare"
 
 // maxQueuedBytes limits how far the server reads ahead for all clients together, unless
 // Limits.QueueBytes is larger.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // Two extensions reduce the size of updates. A client that sends X-ZSTD may receive compressed

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/files/mirror"
-	"github.com/zyremesh/go-zyre/internal/files/sendgate"
-	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/content/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
+	"github.com/zyremesh/go-zyre/internal/content/sendgate"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

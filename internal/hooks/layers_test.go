@@ -3,7 +3,7 @@ package hooks
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 func TestHooksAreStoredInTheirHolder(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // Store contains the hooks of a dirstore.Store. Entry and Digest are filemq.Entry and

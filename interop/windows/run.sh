@@ -38,5 +38,5 @@ timeout 10m wine wineboot -i >"$dir/boot.log" 2>&1 </dev/null || { cat "$dir/boo
 cp -n "$dir/bcryptprimitives.dll" "$WINEPREFIX/drive_c/windows/system32/" || true # later versions have their own
 
 # Only these unit tests: others need what Wine lacks, such as symbolic links.
-"${for_windows[@]}" test "${flags[@]}" -vet=off -count=1 -exec wine ./beacon ./internal/disk "$@" -run 'Arrival|Lock|SharedFile'
+"${for_windows[@]}" test "${flags[@]}" -vet=off -count=1 -exec wine ./beacon ./internal/base/disk "$@" -run 'Arrival|Lock|SharedFile'
 go test -tags=long -vet=off -count=1 -parallel 3 ./interop/windows "$@" -programs "$dir"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // linkDownDurations are how long an interface is down: about a beacon interval, and less and

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // moveScenarios test hosts whose addresses change while they talk. They have no IPv6, so there is no second

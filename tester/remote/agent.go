@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
+	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/plan"
 )

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/reportpage"
+	"github.com/zyremesh/go-zyre/internal/tester/reportpage"
 	"github.com/zyremesh/go-zyre/tester/tally"
 )
 

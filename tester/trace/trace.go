@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 

@@ -3,7 +3,7 @@ package collector
 import (
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/logack"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logack"
 )
 
 const (

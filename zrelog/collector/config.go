@@ -8,8 +8,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
+	"github.com/zyremesh/go-zyre/internal/base/preset"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
 
 // policy is the Content-Security-Policy. It allows only resources from this server.

@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/zyremesh/go-zyre/internal/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
+	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
+	"github.com/zyremesh/go-zyre/internal/link/connlimit"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logpause"
 	"github.com/zyremesh/go-zyre/internal/zrelog/story"
 	"github.com/zyremesh/go-zyre/zrelog"
 )

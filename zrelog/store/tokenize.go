@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
-	"github.com/zyremesh/go-zyre/internal/text/logwords"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logwords"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 

@@ -3,7 +3,7 @@ package calls
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // maxTries limits the subjects on which one call is offered.

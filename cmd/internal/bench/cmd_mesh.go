@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
 
 // machine identifies a host. Results from different hosts cannot be compared.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // cancelQueue cancels the whispers and files that are waiting for a person. Without a name, it lists the queues.

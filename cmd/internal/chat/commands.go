@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // chatHelp is the output of /help. It fits beside the side column of an 80×24 window.

@@ -3,7 +3,7 @@ package chat
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 func TestBareDeleteConsidersTheLatestWhisper(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 const isMac = runtime.GOOS == "darwin"

@@ -9,7 +9,7 @@ import (
 	"git.sr.ht/~jackmordaunt/go-toast/wintoast"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 const (

@@ -2,7 +2,7 @@
 // commands, saves and offers files, and reports what happens in the mesh.
 //
 // Package ui draws on the terminal, and package web serves the browser. The protocol and its storage are
-// in internal/talk.
+// in internal/chat/talk.
 //
 // The files cmd*.go define the flags and help.
 //

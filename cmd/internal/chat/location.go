@@ -2,8 +2,8 @@ package chat
 
 import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/talk/photo"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/chat/photo"
 )
 
 // withLocationWarning extends the arguments of copyFiles: the job also looks for photos and videos that may

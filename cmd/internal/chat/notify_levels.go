@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // loadLevels reads the levels. After a change of passphrase, those of the previous chat replace them.

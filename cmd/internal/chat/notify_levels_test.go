@@ -3,7 +3,7 @@ package chat
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 

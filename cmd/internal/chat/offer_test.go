@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )

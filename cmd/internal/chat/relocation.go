@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // The menu entry and the login item store absolute paths. When the default state directory turns up elsewhere,

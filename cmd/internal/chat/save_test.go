@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // sendTimeout limits how long a typed line waits for space in a slow peer's queue.

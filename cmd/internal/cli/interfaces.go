@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 )
 
 // missingInterfaces returns the terms of a selector that match no interface of this host, and the names of its

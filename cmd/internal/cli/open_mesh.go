@@ -13,8 +13,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/link/loopback"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

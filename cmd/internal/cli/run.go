@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 // The exit codes.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
 )
 
 // checkInvoker returns an error if sudo or doas has hidden the roster of the user who invoked it, so that the

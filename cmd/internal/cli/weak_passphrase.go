@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

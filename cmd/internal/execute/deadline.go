@@ -3,7 +3,7 @@ package execute
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // Both zyre and the guard watch the deadline of a command that runs under a lease. Either one stops it

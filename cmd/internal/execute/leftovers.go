@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // Leftovers are the processes that still run when a command has exited.

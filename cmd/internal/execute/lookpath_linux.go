@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // LookPath is like exec.LookPath, but avoids the system call faccessat2 if the process has a filter,

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // gracePeriod is the time between SIGTERM and SIGKILL.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

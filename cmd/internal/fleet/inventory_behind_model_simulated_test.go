@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/publish"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"

@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/publish"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 // trial is a fleet with one recorder and one device, in which a roll-out fails.

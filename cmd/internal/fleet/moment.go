@@ -3,7 +3,7 @@ package fleet
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 )
 
 // SignalGap is the window within which repeated signals count as one, because both the terminal and

@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/page"
 	"github.com/zyremesh/go-zyre/zrelog/store"

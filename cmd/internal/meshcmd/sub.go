@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

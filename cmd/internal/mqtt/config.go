@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 )
 
 // The defaults of Config.

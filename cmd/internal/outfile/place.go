@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 )
 
 // sideSuffixes turn the name of a store into those of its side files.

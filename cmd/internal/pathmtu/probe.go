@@ -10,8 +10,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/netif"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
 )
 
 const (

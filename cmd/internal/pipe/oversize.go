@@ -3,7 +3,7 @@ package pipe
 import (
 	"bytes"
 
-	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
+	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
 )
 
 // Only the content of a message needs the room that maxLine gives it: its body, and the strings in the attributes of a

@@ -8,9 +8,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
+	"github.com/zyremesh/go-zyre/internal/zyre/topic"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -9,8 +9,8 @@ import (
 	"runtime"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/mounts"
 )
 
 // argumentsPerCheck is how many arguments one call of sources.check examines.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 var errSupersededWhileBlocked = errtext.New("another version was published while it waited for the running command", filemq.ErrDeclined)

@@ -3,7 +3,7 @@ package rollout
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

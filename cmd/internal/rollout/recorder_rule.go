@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 // RecorderService is the service that a Recorder offers. Unlike access.ResultsService, it is subject

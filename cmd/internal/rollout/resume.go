@@ -6,8 +6,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // A standing offer that has stopped keeps running, usually as a service, and so keeps the lock of its roll-out. The

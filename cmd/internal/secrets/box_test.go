@@ -6,7 +6,7 @@ import (
 
 	_ "modernc.org/sqlite" // registers the driver
 
-	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 )
 
 // This file lists everything secret that the program stores or is given. Add any new secret here.

@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 // randomSeeds limits random seeds, so that they are easy to type.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 func TestTheReserveScalesUnlessItIsGiven(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
 )
 
 // PathTag returns a short digest of a path on this machine. The machine's ID tells apart hosts with the same name.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // checkArchiveInbox returns an error if hidden files in dir could become the user's settings: it is the home

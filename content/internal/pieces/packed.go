@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
-	"github.com/zyremesh/go-zyre/internal/files/packing"
+	"github.com/zyremesh/go-zyre/internal/content/packing"
 )
 
 // buffer has room for a PIECE, and for whatever a PACKED may unpack to.

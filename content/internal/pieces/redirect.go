@@ -2,7 +2,7 @@ package pieces
 
 import (
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
+	"github.com/zyremesh/go-zyre/internal/link/loopback"
 )
 
 // splitHolders separates the holders that s has named into those that may be dialed and the others.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/files/packing"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/content/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 

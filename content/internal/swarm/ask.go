@@ -3,7 +3,7 @@ package swarm
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // queue is a list of pieces to request. Some of them may have arrived meanwhile.

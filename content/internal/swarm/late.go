@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // A second copy helps if a holder is slow, but hurts if the whole network is slow. A receiver

@@ -3,8 +3,8 @@ package swarm
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/order"
 )
 
 // Limits of a Share.

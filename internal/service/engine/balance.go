@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // penaltyTTL is how long a penalty lasts after a probe is due, if no call is sent as that probe.

@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 )
 
 // A handler that is interrupted because its service closes has no result, as if its node had crashed. An

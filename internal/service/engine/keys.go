@@ -3,8 +3,8 @@ package engine
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // keep stores the response under its idempotency key. A failure is not stored, so a retry runs the

@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

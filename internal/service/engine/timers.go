@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // timer is the one deadline of a call, an answer, a run or an offer.

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import "github.com/zyremesh/go-zyre/internal/base/mono"
 
 // newExpiries returns a heap of the entries that have a TTL, ordered by expiry.
 func newExpiries() *mono.Heap[Entry] {

@@ -5,7 +5,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/order"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // Limits restrict the size of a map. A zero field selects its default.

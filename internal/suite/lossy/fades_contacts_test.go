@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 )
 
 // contacts records when the network has delivered TCP data for each two stations. Beacons do not count, and

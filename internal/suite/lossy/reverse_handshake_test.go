@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
-	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/internal/link/tunnel"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 )
 
 // Node a is behind a firewall. Its mailbox moves to another address while a reverse connection is in its

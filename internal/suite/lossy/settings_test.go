@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 )
 
 // A setting arranges the stations of a trial before their nodes start, and schedules its faults. None of

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/memnet"
+	"github.com/zyremesh/go-zyre/internal/zyretest/memnet"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 

@@ -69,7 +69,7 @@
 // All must end with the same complete history, and see each whisper once. TestChatOverEveryPath
 // does the same over reverse and relayed connections.
 //
-//	ZYRE_TEST_LONG=1 go test -tags long ./internal/talk -run ADay -hours 24 -seeds 4 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test -tags long ./internal/chat/talk -run ADay -hours 24 -seeds 4 -timeout 1h
 //
 // To check that the terms of a lease never overlap, run this as root. It kills, freezes and
 // partitions holders in 102 takeovers:

@@ -67,11 +67,11 @@ func surfaceOwners(f *GoFile) []string {
 	switch {
 	case f.Test || f.AST.Name.Name == "clitest":
 		return nil
-	case strings.HasPrefix(f.Dir(), "internal/talk"):
+	case strings.HasPrefix(f.Dir(), "internal/chat/"):
 		return []string{"cmd"} // it writes the state and the messages of "zyre chat"
-	case f.Dir() == "internal/disk/fileguard":
+	case f.Dir() == "internal/content/fileguard":
 		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox
-	case f.Dir() == "internal/rosterfile":
+	case f.Dir() == "internal/roster/rosterfile":
 		return []string{"roster"} // it writes the invitations in a roster directory
 	case slices.Contains([]string{"interop", "examples", "internal"}, topDir):
 		return nil

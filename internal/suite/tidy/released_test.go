@@ -58,7 +58,7 @@ func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
 
 func TestSurfaceHasTheFilesOfARosterDirectory(t *testing.T) {
 	tree := treeOf(t, map[string]string{
-		"internal/rosterfile/a.go": "package rosterfile\n\ntype Terms struct {\n\tCount int `json:\"count\"`\n}\n",
+		"internal/roster/rosterfile/a.go": "package rosterfile\n\ntype Terms struct {\n\tCount int `json:\"count\"`\n}\n",
 	})
 	want := []string{"json roster: count"}
 	if got := Surface(tree); !slices.Equal(got, want) {

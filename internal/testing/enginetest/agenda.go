@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // An Agenda is a virtual clock with scheduled actions. Actions that are due at the same time run in the order

@@ -3,7 +3,7 @@ package enginetest
 import (
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // maxTicks is far more than an engine needs for one command.

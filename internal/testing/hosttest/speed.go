@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/keymemo"
+	"github.com/zyremesh/go-zyre/internal/curve/keymemo"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"iter"
 
-	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
+	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
 )
 
 // Fields holds one record in the form in which it is searched. A field is the record's text, or one value of an

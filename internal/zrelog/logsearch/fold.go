@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/text/logwords"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logwords"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/order"
-	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
-	"github.com/zyremesh/go-zyre/internal/text/logwords"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logwords"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

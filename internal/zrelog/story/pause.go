@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/logpause"
+	"github.com/zyremesh/go-zyre/internal/zrelog/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 

@@ -3,7 +3,7 @@ package engine
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -3,7 +3,7 @@ package pacer
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // The sizes of windows and pieces, in bytes.

@@ -3,7 +3,7 @@ package member
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 

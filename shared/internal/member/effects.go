@@ -3,8 +3,8 @@ package member
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

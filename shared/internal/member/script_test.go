@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -12,7 +12,7 @@ var fadeMutants = []scripted{
 		`takeLedger(previous)
 		awaits = awaited`, `takeLedger(previous)`, denseFades + "flapping",
 	}, {
-		"fade-late-filters", "a subscriber whose filters are late misses no publication", "internal/topic/Engine.endHolds",
+		"fade-late-filters", "a subscriber whose filters are late misses no publication", "internal/zyre/topic/Engine.endHolds",
 		`{ return true }`, `{ return false }`, denseFades + "firstPublications",
 	}, {
 		"fade-counts-before-enter", "the time before ENTER does not count toward Expired", "peer.forgetAt",
@@ -22,7 +22,7 @@ var fadeMutants = []scripted{
 		`if slices.ContainsFunc(`, `if true || slices.ContainsFunc(`, denseFades + "saturating",
 	}, {
 		"fade-publication-disconnects", "a blocked publication ends a session early only for the sake of other subscribers",
-		"internal/topic/Engine.DelaysOthers",
+		"internal/zyre/topic/Engine.DelaysOthers",
 		`len(r.Local) > 0`, `len(r.Local) >= 0`, denseFades + "saturating",
 	}, {
 		"fade-contact-ignored", "any contact with the peer restarts Expired", "extendUpTo",

@@ -5,7 +5,7 @@ package mutants
 // letterMutants break the rules of letters.
 var letterMutants = []scripted{
 	{
-		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/boxfile/File.commit",
+		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/letters/boxfile/File.commit",
 		`return tx.Commit()`, `return tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
 		"letter-repeated", "a letter takes effect once", "letters/internal/box/Receipt.Repeats",
@@ -26,8 +26,8 @@ var letterMutants = []scripted{
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/box/Engine.Handled",
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreAtomic",
 	}, {
-		"letter-unflushed", "a letter survives a loss of power", "internal/boxfile/writeSource",
-		`"synchronous(EXTRA)"`, `"synchronous(OFF)"`, "internal/boxfile.TestCommitsAreFlushed",
+		"letter-unflushed", "a letter survives a loss of power", "internal/letters/boxfile/writeSource",
+		`"synchronous(EXTRA)"`, `"synchronous(OFF)"`, "internal/letters/boxfile.TestCommitsAreFlushed",
 	}, {
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/box/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/link/preamble"
+	"github.com/zyremesh/go-zyre/internal/link/record"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/transport/preamble"
-	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
+	"github.com/zyremesh/go-zyre/internal/link/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -3,7 +3,7 @@ package ui
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // MaxListed is the largest batch whose files are shown individually. A larger one is shown as one line.

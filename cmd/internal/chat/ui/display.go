@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // A Display shows the conversation. The caller must escape string arguments, whereas the display

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 func TestOnlyAnAuthorHasAnIdentity(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // A draft is the text of the input line. The line editors support neither newlines nor tabs, so Unicode

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // A Screen reads the user's input, one line at a time.

@@ -4,7 +4,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // IsRecent reports whether the stored whisper m is shown on startup, given the start time. /search

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // maxItems limits the notices in a window and, separately, the messages from other rooms.

@@ -6,7 +6,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // A role determines what a browser may do.

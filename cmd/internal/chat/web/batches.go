@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // batchSearchRange is how far from each other the files of a batch are searched, in messages. Other

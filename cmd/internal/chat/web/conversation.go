@@ -7,7 +7,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // Numbers of messages.

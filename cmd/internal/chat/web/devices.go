@@ -8,8 +8,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // deviceParameter carries the code of a device link.

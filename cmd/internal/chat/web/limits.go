@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/link/connlimit"
 )
 
 // Limits of sizes, in bytes.

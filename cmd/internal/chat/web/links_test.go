@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/link/netif"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 func TestLinksAndWarnings(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/talk/photo"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/photo"
 )
 
 // A locationPolicy specifies what happens to the location data in uploads. With any value other

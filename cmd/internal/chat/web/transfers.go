@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // abandonedAfter is how long a transfer must have been idle before a new one may take its space.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 const (

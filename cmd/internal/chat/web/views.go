@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // These types are sent to the page, and web/chat/src/api.ts mirrors them. Control characters and

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 // maxEarlierConversations limits the list in the window. Search finds the others.

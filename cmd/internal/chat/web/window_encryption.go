@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
 
 // The warnings about a passphrase that the host has entered. None is an error, because the colleagues

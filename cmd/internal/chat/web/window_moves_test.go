@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zyre/diagnosis"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 // maxNotices limits the notices that wait in the host's window. The terminal or standard output has

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/zyre/diagnosis"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -8,9 +8,9 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
-	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
 const (

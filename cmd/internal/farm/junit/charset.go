@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 // Charsets returns the encoding with a lower-case name, or nil if it is unknown. The tables are too large

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // GitDir marks the root of a work tree. In a submodule or a linked work tree, it is a file.

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // tooLargeAdvice is appended to errors about a tree that exceeds a limit.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // Remove removes a file or a directory tree. Unlike os.RemoveAll, it also removes directories that a

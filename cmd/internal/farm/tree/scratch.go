@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // A ScratchFile is a temporary file whose errors say how to choose another directory.

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/base/order"
 )
 
 // maxReadAttempts limits how often a file is reread because it changed during the read.

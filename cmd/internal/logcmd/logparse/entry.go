@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // recheckInterval is the time between two sweeps while the broker has topics whose keys are unknown. A replica

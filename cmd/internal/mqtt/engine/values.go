@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 )
 
 // The values that are remembered in each direction are limited to these, or to the limits of the buffer

@@ -3,7 +3,7 @@ package engine
 import (
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
 const (

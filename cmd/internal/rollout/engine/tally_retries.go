@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
 )
 
 // A device whose turn ends without a result, although it is still responsive, gets further turns from a standing

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/boxfile"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 

@@ -17,17 +17,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
-var farmPackages = flag.String("farm", "./zre ./internal/mono ./internal/text/usertext ./internal/disk/textfile ./internal/service/wire ./filemq/internal/wire",
-	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/text/usertext")
+var farmPackages = flag.String("farm", "./zre ./internal/base/mono ./internal/base/text/usertext ./internal/base/disk/textfile ./internal/service/wire ./filemq/internal/wire",
+	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/base/text/usertext")
 
 // brokenTest is a file that the test adds to the package brokenPackage.
 const (
-	brokenPackage = "github.com/zyremesh/go-zyre/internal/text/usertext"
+	brokenPackage = "github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	brokenTest    = "package usertext\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
 )
 
 // sampleRoster is test data, but a snapshot would leave it out as a secret.
-const sampleRoster = "internal/rosterfile/testdata/v1"
+const sampleRoster = "internal/roster/rosterfile/testdata/v1"
 
 // goTest runs the quick tests of the packages on its standard input.
 var goTest = []string{"env", "ZYRE_INTERFACE=lo", "xargs", "go", "test", "-count=1", "-vet=off"}
@@ -58,7 +58,7 @@ func TestFarmOnFiveHosts(t *testing.T) {
 		t.Cleanup(func() { workers[name].Wait() })
 	}
 	hosts["old"].keep(old, "serve", "test", "--json", secret, "--", "touch", "ran")
-	check.NoError(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(src, "internal/base/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
 
 	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", secret, wait)
 	call.Stdin = strings.NewReader(packages)

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/link/record"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 // A protection is how two ends encrypt their connections.

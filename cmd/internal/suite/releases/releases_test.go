@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/boxfile"
-	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )

@@ -69,9 +69,9 @@ var notStored = map[string]string{
 	".zyre-incomplete/":       "a run never reads what an earlier one has left there",
 	".part":                   "it is temporary", ".upload": "it is temporary", ".preview": "it is made again when needed",
 	".damaged": "nothing reads it", "NAME.damaged": "nothing reads it", "NAME.damaged-latest": "nothing reads it",
-	"internal/talk/testdata/v1": "it is a sample in the repository",
-	"@GROUP/NAME":               "it is a received directory, named by the user",
-	"KEY/files":                 "it is a key in the fleet record",
+	"internal/chat/talk/testdata/v1": "it is a sample in the repository",
+	"@GROUP/NAME":                    "it is a received directory, named by the user",
+	"KEY/files":                      "it is a key in the fleet record",
 }
 
 var (

@@ -3,7 +3,7 @@ package apptest
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // The limits of a Config.

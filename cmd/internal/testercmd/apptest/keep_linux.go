@@ -13,7 +13,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
 // A hiddenDir is a host's real directory, which a disk covers during the test. Outside the sandbox it stays

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // The sandbox of a killed tester keeps its lock until the programs have exited, so LockDir retries briefly.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/reportpage"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/tester/reportpage"
 )
 
 //go:embed page.html

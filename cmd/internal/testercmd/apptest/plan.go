@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 )
 
 const (

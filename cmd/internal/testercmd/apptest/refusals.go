@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 

@@ -3,7 +3,7 @@ package block
 import (
 	"bytes"
 
-	"github.com/zyremesh/go-zyre/internal/text/jsonstring"
+	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )

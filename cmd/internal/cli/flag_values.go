@@ -62,10 +62,13 @@ func NamesVar(fs *pflag.FlagSet, to *[]string, name, shorthand, usage string) {
 
 type namesValue struct{ *listValue }
 
-// Set skips blank lines and byte order marks, because the value may be the text of a file.
+// Set skips blank lines, comments and byte order marks, because the value may be the text of a file.
 func (v *namesValue) Set(text string) error {
 	const ownComma = "\x00" // An argument cannot contain this byte.
 	text = strings.NewReplacer(`\,`, ownComma, "\uFEFF", "\n").Replace(text)
+	if strings.Contains(text, "\n") {
+		text = regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(text, "")
+	}
 	for _, name := range regexp.MustCompile(`\s*[,\r\n]\s*`).Split(strings.TrimSpace(text), -1) {
 		if name == "" {
 			return errors.New("a name is empty")

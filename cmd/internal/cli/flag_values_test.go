@@ -75,7 +75,7 @@ func TestNames(t *testing.T) {
 		return names, err
 	}
 	for _, values := range [][]string{
-		{"a, b c", `d\,e`}, {"a\nb c\nd\\,e"}, {"\uFEFFa\r\n\r\n b c \r\nd\\,e\r"}, {"a, \nb c, d\\,e\n \n"}, {"\uFEFFa\n\uFEFFb c\rd\\,e"},
+		{"a, b c", `d\,e`}, {"# lamps\na\n# no longer: x, y\nb c # hall, z\nd\\,e"}, {"\uFEFFa\r\n\r\n b c \r\nd\\,e\r"}, {"a, \nb c, d\\,e\n \n"}, {"\uFEFFa\n\uFEFFb c\rd\\,e"},
 	} {
 		if got, err := split(values...); err != nil || !slices.Equal(got, []string{"a", "b c", "d,e"}) {
 			t.Errorf("%q: got %q, %v", values, got, err)

@@ -99,17 +99,18 @@ func TestHasInsecureFlagIgnoresTheVariable(t *testing.T) {
 func TestAnEmptyFlagDoesNotOpenTheMesh(t *testing.T) {
 	const runs, isRefused = false, true
 	for line, want := range map[string]bool{
-		"":                                  runs,
-		"ZYRE_SECRET_FILE=":                 runs,
-		"--secret-file=":                    isRefused,
-		"--secret-file= --known k":          isRefused,
-		"ZYRE_SECRET_FILE=s --secret-file=": isRefused,
-		"--secret-file= --insecure":         runs,
-		"ZYRE_INSECURE=true --roster=":      runs,
-		"--roster= --allow any":             runs,
-		"--cert= --secret-file s":           runs,
-		"ZYRE_ROSTER=r --allow=":            runs,
-		"--allow= --interface lo":           runs,
+		"":                                                 runs,
+		"ZYRE_SECRET_FILE=":                                runs,
+		"--secret-file=":                                   isRefused,
+		"--secret-file= --known k":                         isRefused,
+		"ZYRE_SECRET_FILE=s --secret-file=":                isRefused,
+		"--secret-file= --insecure":                        runs,
+		"ZYRE_INSECURE=true --roster=":                     runs,
+		"ZYRE_ALLOW=any --roster=":                         isRefused,
+		"--roster= --allow any":                            runs,
+		"--cert= --secret-file s":                          runs,
+		"ZYRE_ROSTER=r --allow=":                           runs,
+		"--allow= --interface lo":                          runs,
 		"--allow= --interface lo --peer tcp://192.0.2.1:1": isRefused,
 	} {
 		t.Run(line, func(t *testing.T) {
@@ -137,4 +138,11 @@ func TestIsHubOnHost(t *testing.T) {
 	check.Equal(t, "limited to loopback", IsHubOnHost("lo", []string{anywhere}, nil), true)
 	check.Equal(t, "bound to all interfaces", IsHubOnHost("", []string{here, anywhere}, nil), false)
 	check.Equal(t, "connected to another host", IsHubOnHost("", nil, []string{there}), false)
+}
+
+func TestAnEmptyFlagDoesNotOpenAServer(t *testing.T) {
+	for line, isRefused := range map[string]bool{"-i lo": false, "-i lo --secret-file=": true, "--secret-file= --insecure": false} {
+		check.Equal(t, line+" is refused", meshFlags(t, line).RefuseOpenServer(OpenServer{Address: ":4222"}) != nil, isRefused)
+		check.NoError(t, meshFlags(t, line).RefuseOpenServer(OpenServer{Address: "127.0.0.1:4222"}))
+	}
 }

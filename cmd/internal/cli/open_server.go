@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -21,24 +22,30 @@ type OpenServer struct {
 }
 
 // Refuse returns a usage error if other hosts can reach the server, although the user has secured a mesh, or has
-// given an empty value to one of the flags in fs that would restrict it.
-func (s OpenServer) Refuse(fs *pflag.FlagSet) error {
-	if err := refuseEmptyAdmission(fs); err != nil && !isLoopback(hostOf(s.Address)) {
-		return err
+// given an empty value to a flag of cmd that would restrict it.
+func (s OpenServer) Refuse(cmd *cobra.Command) error {
+	notice, hiddenBySudo := checkInvoker()
+	if notice != "" && !isLoopback(hostOf(s.Address)) {
+		cmd.PrintErrf("zyre: sudo hides whether you have a roster, and a stranger could %s\n", s.Risk)
 	}
-	_, hiddenBySudo := checkInvoker()
 	hasRoster := os.Getenv(lifecycle.FlagVariables["roster"]) != "" || (DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember())
-	return s.refuseIf(hasRoster || hiddenBySudo != nil || os.Getenv(lifecycle.FlagVariables["secret-file"]) != "")
+	return s.refuse(cmd.Flags(), hasRoster || hiddenBySudo != nil || os.Getenv(lifecycle.FlagVariables["secret-file"]) != "")
 }
 
 // RefuseOpenServer is like OpenServer.Refuse, for a command whose flags select the mesh. --insecure overrides it.
 func (f *MeshFlags) RefuseOpenServer(s OpenServer) error {
-	return s.refuseIf(!f.security.insecure && f.security.whyOpen() == "")
+	if f.security.insecure {
+		return nil
+	}
+	return s.refuse(f.flags, f.security.whyOpen() == "")
 }
 
-func (s OpenServer) refuseIf(isMeshSecure bool) error {
-	if !isMeshSecure || isLoopback(hostOf(s.Address)) {
+func (s OpenServer) refuse(fs *pflag.FlagSet, isMeshSecure bool) error {
+	switch {
+	case isLoopback(hostOf(s.Address)):
 		return nil
+	case !isMeshSecure:
+		return refuseEmptyAdmission(fs)
 	}
 	return console.Usagef("a stranger could %s, because the security of your mesh does not cover this server.\n"+
 		"%s, or listen on 127.0.0.1.\n%s", s.Risk, s.Remedy, trustAdvice)

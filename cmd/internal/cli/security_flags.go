@@ -57,9 +57,8 @@ func (f *SecurityFlags) Security(mayBeOpen bool) (*zyre.Security, error) {
 		return nil, nil
 	}
 	choice, err := f.chooseRoster()
-	isOpen := choice.dir == "" && f.allow == "" && f.secret == ""
-	if err == nil && isOpen && !mayBeOpen && !f.insecure {
-		err = refuseEmptyAdmission(f.flags)
+	if err == nil && !mayBeOpen {
+		err = f.refuseEmpty()
 	}
 	if err != nil {
 		return nil, err
@@ -98,6 +97,14 @@ func (f *SecurityFlags) Security(mayBeOpen bool) (*zyre.Security, error) {
 		}
 	}
 	return s, nil
+}
+
+// refuseEmpty returns an error if a flag is empty, and strangers could connect, unless the user has asked for that.
+func (f *SecurityFlags) refuseEmpty() error {
+	if f.whyOpen() == "" || f.insecure || (f.allow == zyre.AllowAny && f.flags.Changed("allow")) {
+		return nil
+	}
+	return refuseEmptyAdmission(f.flags)
 }
 
 // readSecret reads the passphrase in a file: all bytes except the line ending. Package zyre

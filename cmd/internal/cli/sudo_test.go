@@ -30,10 +30,10 @@ func TestSudoDoesNotLeaveTheRosterOfItsUser(t *testing.T) {
 	dir := sudoFrom(t)
 	_, err := meshFlags(t, "").security.Security(true)
 	check.NoError(t, err) // that user has no roster yet
-	server, flags := OpenServer{Address: ":5670"}, meshFlags(t, "").flags
-	check.NoError(t, server.Refuse(flags))
+	server, cmd := OpenServer{Address: ":5670"}, meshFlags(t, "").security.cmd
+	check.NoError(t, server.Refuse(cmd))
 	check.NoError(t, roster.Init(dir, "ann"))
-	check.Equal(t, "an open server is refused", server.Refuse(flags) != nil, true)
+	check.Equal(t, "an open server is refused", server.Refuse(cmd) != nil, true)
 
 	for line, isRefused := range map[string]bool{
 		"": true, "--insecure": true, "--known k": true,

@@ -82,11 +82,13 @@ With --json, copying waits for a slow reader, so that it misses no event.`,
 // config validates the flags and converts them to a client configuration.
 func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	var cfg filemq.ClientConfig
-	at, key, _ := strings.Cut(f.connect, "|")
+	at, key, hasKey := strings.Cut(f.connect, "|")
 	if err := console.CheckValue("--connect", zyre.Config{Peers: []string{at}}); err != nil {
 		return cfg, err
 	}
 	switch {
+	case hasKey && key == "":
+		return cfg, console.Usagef("--connect: the key after | is empty: pass the server's public key, or remove the | to use no encryption")
 	case len(f.subscribe) == 0:
 		return cfg, console.Usagef("--subscribe PATH and --inbox DIR are required")
 	case len(f.subscribe) != len(f.inbox):

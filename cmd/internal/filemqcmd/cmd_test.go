@@ -241,3 +241,11 @@ func TestSplitPublish(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyServerKeyDoesNotTurnEncryptionOff(t *testing.T) {
+	_, at := clitest.ServeFileMQ(t, t.TempDir())
+	code, _, stderr := clitest.Execute(t, "", "filemq", "client", "--connect", at+"|", "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "1ms")
+	if code != cli.ExitUsage || !strings.Contains(stderr, "the key after | is empty") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+}

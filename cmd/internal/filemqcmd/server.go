@@ -99,7 +99,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	}
 	if allowed == nil && !f.insecure {
 		server := cli.OpenServer{Address: cfg.Listen, Risk: "download these files", Remedy: "Pass --cert, and the keys of the clients with --allow"}
-		if err := server.Refuse(cmd.Flags()); err != nil {
+		if err := server.Refuse(cmd); err != nil {
 			return err
 		}
 	}

@@ -76,10 +76,23 @@ func TestIgnoreRulesApplyInEitherNormalization(t *testing.T) {
 }
 
 func TestRulesThatAreNotAppliedAreReported(t *testing.T) {
-	dir := filepath.Join(newRepository(t, files{".gitignore": "d/\n", "d/x": ""}), "d")
-	if s := wantSent(t, dir, Filter{}, "x"); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "not applied") {
-		t.Errorf("warnings: %q", s.Warnings)
+	for _, top := range []string{
+		newRepository(t, files{".gitignore": "d/\n", "d/x": ""}),
+		write(t, t.TempDir(), files{".gitignore": "d/\n", "d/x": ""}),
+	} {
+		if s := wantSent(t, filepath.Join(top, "d"), Filter{}, "x"); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "not applied") {
+			t.Errorf("warnings: %q", s.Warnings)
+		}
 	}
+}
+
+func TestRulesInUTF16AboveTheDirectoryMatterOnlyWithinItsRepository(t *testing.T) {
+	top := newRepository(t, files{".gitignore": "\xff\xfex\x00\n\x00", "d/x": ""})
+	if _, err := Take(t.Context(), filepath.Join(top, "d"), Filter{}); err == nil || !strings.Contains(err.Error(), "save the file as UTF-8") {
+		t.Errorf("got %v", err)
+	}
+	check.NoError(t, exec.Command("git", "init", "--template=", filepath.Join(top, "d")).Run())
+	wantSent(t, filepath.Join(top, "d"), Filter{}, "x")
 }
 
 func TestRulesAboveTheDirectoryApplyWithOrWithoutARepository(t *testing.T) {

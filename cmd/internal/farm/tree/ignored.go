@@ -16,7 +16,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 )
 
-const ignoreFile = ".gitignore"
+const (
+	ignoreFile = ".gitignore"
+	notText    = " are not applied, because git cannot read rules with zero bytes: save the file as UTF-8"
+)
 
 // loadRules asks git what it ignores in the directory name, unless the answer for an ancestor covers
 // it, as hasRules says. It reports whether the directory is covered afterwards.
@@ -33,7 +36,12 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 	if name == "." {
 		dir = disk.ResolveExisting(dir) // as git sees it
 		isRepository = FindUpward(dir, GitDir) != ""
-		hasFile = hasFile || len(parentsWithRules(dir)) > 0
+		for _, parent := range parentsWithRules(dir) {
+			hasFile = true
+			if file := filepath.Join(parent, ignoreFile); hasZeroByte(file) {
+				return false, errors.New("the ignore rules in " + file + notText)
+			}
+		}
 	}
 	var ignored []string
 	var err error
@@ -41,7 +49,7 @@ func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEn
 	case isRepository:
 		ignored, err = l.ignoredInRepository(ctx, dir)
 	case hasFile && !hasRules:
-		ignored, err = ignoredWithoutRepository(ctx, dir)
+		ignored, err = l.ignoredWithoutRepository(ctx, dir)
 	default:
 		return hasRules, nil
 	}
@@ -58,7 +66,7 @@ func (l *lister) checkRules(name string, has func(child string) bool) error {
 	var problem string
 	switch {
 	case has(ignoreFile) && hasZeroByte(filepath.Join(l.top, name, ignoreFile)):
-		problem = path.Join(name, ignoreFile) + " are not applied, because git cannot read rules with zero bytes: save the file as UTF-8"
+		problem = path.Join(name, ignoreFile) + notText
 	case has(".hgignore") && !has(ignoreFile):
 		problem = path.Join(name, ".hgignore") + " are not applied: add a .gitignore file"
 	default:
@@ -96,13 +104,12 @@ func (l *lister) ignoredInRepository(ctx context.Context, dir string) ([]string,
 	if itself, _ := repo.git(ctx, []string{"."}, "check-ignore", "-z", "--stdin"); len(itself) == 0 && err != nil {
 		return nil, err
 	}
-	l.warn("the repository's ignore rules are not applied, because they exclude all of %s: only the .gitignore files below those rules are used", dir)
-	return ignoredWithoutRepository(ctx, dir)
+	return l.ignoredWithoutRepository(ctx, dir)
 }
 
 // ignoredWithoutRepository evaluates the .gitignore files in dir, below it and above it, except for those that exclude
 // all of it. git needs a repository for that, so it is given an empty one.
-func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error) {
+func (l *lister) ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error) {
 	empty, err := tempdir.Make("", "zyre-")
 	if err != nil {
 		return nil, err
@@ -121,15 +128,16 @@ func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error)
 		if len(itself) == 0 {
 			return repo.ignored(ctx)
 		}
+		l.warn("the ignore rules in %s are not applied, because they exclude all of %s", filepath.Join(top, ignoreFile), dir)
 	}
 	repo.options = []string{"--git-dir", empty, "--work-tree", "."}
 	return repo.ignored(ctx)
 }
 
-// parentsWithRules returns the directories above dir that have a .gitignore file, outermost first. It stops at one
-// such as /tmp, where another user could hide files from the jobs.
+// parentsWithRules returns the directories above dir that have a .gitignore file, outermost first. It stops at the
+// root of a repository, and at one such as /tmp, where another user could hide files from the jobs.
 func parentsWithRules(dir string) (parents []string) {
-	for ; filepath.Dir(dir) != dir; dir = filepath.Dir(dir) {
+	for ; filepath.Dir(dir) != dir && !disk.Exists(filepath.Join(dir, GitDir)); dir = filepath.Dir(dir) {
 		parent := filepath.Dir(dir)
 		if info, err := os.Stat(parent); err != nil || info.Mode()&fs.ModeSticky != 0 {
 			break

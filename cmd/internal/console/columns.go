@@ -18,8 +18,8 @@ const (
 	minCell = 12
 )
 
-// WriteTable writes rows with aligned columns. The columns whose indexes are in long are truncated,
-// more so if w is a Printer's output on a narrow terminal.
+// WriteTable writes rows with aligned columns. On a terminal, the columns whose indexes are in long are truncated,
+// more so if w is a Printer's output and the terminal is narrow. Elsewhere, a long cell shifts the rest of its row.
 func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 	var widths []int
 	for _, row := range rows {
@@ -33,16 +33,20 @@ func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 	for _, i := range long {
 		widths[i] = min(widths[i], maxCell)
 	}
-	if out, ok := w.(*sharedBuffer); ok && out.columns > 0 {
+	out, isPrinter := w.(*sharedBuffer)
+	isTerminal := IsAnyTerminal(w) || isPrinter && out.terminal
+	if isPrinter && out.columns > 0 {
 		narrow(widths, long, out.columns)
 	}
 	var b strings.Builder
 	for _, row := range rows {
 		for i, cell := range row {
-			cell = Fit(cell, widths[i])
+			if isTerminal {
+				cell = Fit(cell, widths[i])
+			}
 			b.WriteString(cell)
 			if i < len(row)-1 {
-				b.WriteString(strings.Repeat(" ", widths[i]-onScreen.String(cell)+len(gap)))
+				b.WriteString(strings.Repeat(" ", max(widths[i]-onScreen.String(cell), 0)+len(gap)))
 			}
 		}
 		b.WriteByte('\n')

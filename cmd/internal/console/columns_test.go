@@ -9,7 +9,9 @@ import (
 func TestTableTruncatesOneLongCell(t *testing.T) {
 	var out strings.Builder
 	rows := [][]string{{"NAME", "HEADERS", "END"}, {"big", "X=" + strings.Repeat("H", 60_000), "1"}, {"日本", "-", "2"}}
-	if err := WriteTable(&out, rows, 0, 1); err != nil {
+	p := NewPrinter(&out, false)
+	p.W.terminal = true
+	if err := errors.Join(WriteTable(p.W, rows, 0, 1), p.Flush()); err != nil {
 		t.Fatal(err)
 	}
 	want := "NAME  HEADERS" + strings.Repeat(" ", maxCell-len("HEADERS")+2) + "END\n" +
@@ -30,6 +32,7 @@ func TestTableFitsItsTerminal(t *testing.T) {
 	} {
 		var out strings.Builder
 		p := NewPrinter(&out, false)
+		p.W.terminal = true
 		p.W.columns = c.columns
 		rows := [][]string{{"ID", "NAME", "HEADERS", "STATE"}, {"1", strings.Repeat("n", 15), strings.Repeat("H", 99), "ready"}}
 		if err := errors.Join(WriteTable(p.W, rows, 1, 2), p.Flush()); err != nil || out.String() != c.want {
@@ -47,6 +50,21 @@ func TestFitCountsColumns(t *testing.T) {
 	} {
 		if c.got != c.want {
 			t.Errorf("%q, want %q", c.got, c.want)
+		}
+	}
+}
+
+func TestATableIsTruncatedOnlyOnATerminal(t *testing.T) {
+	long := strings.Repeat("x", 2*maxCell)
+	for _, isTerminal := range []bool{false, true} {
+		var b strings.Builder
+		out := NewPrinter(&b, false)
+		out.W.terminal = isTerminal
+		if err := errors.Join(WriteTable(out.W, [][]string{{"a", "end"}, {long, "end"}}, 0), out.Flush()); err != nil {
+			t.Fatal(err)
+		}
+		if first, second, _ := strings.Cut(b.String(), "\n"); len(first) != maxCell+len("  end") || (second == long+"  end\n") == isTerminal {
+			t.Errorf("on a terminal: %t\n%s", isTerminal, &b)
 		}
 	}
 }

@@ -160,13 +160,19 @@ func TestResumeCountsOnlyResultsOfTheSameFilesAndOptions(t *testing.T) {
 	}
 	hosttest.WriteFile(t, p.path("source"), "a")
 	p.wantOutput("a", job, resume()...)
-	for _, content := range []string{"b", "a"} { // The second change restores the files, but not the returned ones.
-		hosttest.WriteFile(t, p.path("source"), content)
-		wantRefusal()
-		p.wantOutput(content, job, resume("--idempotent")...)
-		p.wantOutput("", job, resume()...)
-		clitest.WantFile(t, p.path("r/1/out"), content+"\n")
+	hosttest.WriteFile(t, p.path("source"), "b")
+	wantRefusal()
+	p.wantOutput("b", job, resume("--idempotent")...)
+	p.wantOutput("", job, resume()...)
+
+	hosttest.WriteFile(t, p.path("source"), "a") // The log has this result, but its returned file was replaced.
+	if code, _, errs := p.call(job, resume()...); code != cli.ExitFailure || !strings.Contains(errs, "no longer in") {
+		t.Errorf("exit code %d, %s", code, errs)
 	}
+	p.wantOutput("a", job, resume("--idempotent")...)
+	clitest.WantFile(t, p.path("r/1/out"), "a\n")
+	p.wantOutput("a", job, resume("--idempotent", "--return=source")...)
+
 	wantRefusal("--setup=true")
 	wantRefusal("--env=MODE=1")
 	p.wantOutput("a1", job, resume("--idempotent", "--env=MODE=1", "--env=OTHER=")...)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -101,6 +102,9 @@ func (r *runReport) Close() (err error) {
 func (r *runReport) Begin(out *console.Printer, treeID string) error {
 	r.out = out
 	r.treeID = treeID
+	if r.returned != nil {
+		r.returned.origin = fmt.Sprintf("\n%s %q", treeID, slices.Sorted(slices.Values(r.returned.patterns)))
+	}
 	r.began = time.Now()
 	if r.log == nil {
 		return nil

@@ -69,7 +69,7 @@ type logEntry struct {
 	rank      uint8    // index in finalVerdicts
 	isClaimed bool     // a job of this run was matched to it
 	isFlaky   bool
-	isStale   bool  // the job has run with another tree, then or later
+	isStale   bool  // the job has run with another tree
 	exit      uint8 // at most 255; zero if unknown
 	number    int32
 	seconds   float32
@@ -207,13 +207,8 @@ func (l *jobLog) read(resume bool) error {
 
 // begin writes the header of a new log, or prepares an existing one for appending the results of a tree.
 func (l *jobLog) begin(treeID string) error {
-	// A later run with another tree has also replaced the job's returned files.
-	hasOtherTree := map[[11]byte]bool{}
-	for i, e := range slices.Backward(l.earlier) {
-		if e.tree != treeKey(treeID) || hasOtherTree[e.key] {
-			hasOtherTree[e.key] = true
-			l.earlier[i].isStale = true
-		}
+	for i := range l.earlier {
+		l.earlier[i].isStale = l.earlier[i].tree != treeKey(treeID)
 	}
 	order.Sort(l.earlier, func(a, b logEntry) int {
 		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), order.FalseFirst(a.isStale, b.isStale), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))

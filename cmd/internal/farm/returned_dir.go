@@ -34,6 +34,7 @@ var ownName = regexp.MustCompile(`^([0-9]+|` + retriedDir + `)$`)
 // of a Dir are safe for concurrent use.
 type returnDir struct {
 	patterns tree.Patterns
+	origin   string // what the files depend on besides a job's input; several job logs may share the directory
 	root     *os.Root
 	index    *disk.Locked
 	lines    *appendfile.Writer // appends to index

@@ -42,7 +42,7 @@ func (d *returnDir) loadReceipt(line []byte) {
 func (d *returnDir) Record(job int, input string, passed bool) error {
 	_, stored, err := d.measure(job)
 	if err == nil {
-		err = d.lines.Append(fmt.Appendf(nil, receiptFormat, job, digest(input), stored.files, stored.bytes, passed))
+		err = d.lines.Append(fmt.Appendf(nil, receiptFormat, job, digest(input+d.origin), stored.files, stored.bytes, passed))
 	}
 	return err
 }
@@ -57,7 +57,7 @@ func (d *returnDir) HasPassed(job int, input string) bool {
 // of them.
 func (d *returnDir) Earlier(job int, input string) (paths []string, isComplete bool) {
 	r := d.receipts[job]
-	if r.input != digest(input) {
+	if r.input != digest(input+d.origin) && r.input != digest(input) { // Up to 0.10.0, an index has no origin.
 		return nil, false
 	}
 	paths, now, err := d.measure(job)

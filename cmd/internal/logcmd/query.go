@@ -75,7 +75,7 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
 	}
 	from.add(cmd)
 	which.add(cmd)
-	cmd.Flags().IntVar(&limit, "limit", store.DefaultLimit, "print at most `N` records")
+	cmd.Flags().IntVar(&limit, "limit", store.DefaultLimit, "print at most `N` records; the default applies only to a terminal")
 	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
 	addFold(cmd, &fold)
 	form.add(cmd)

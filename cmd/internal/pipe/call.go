@@ -24,7 +24,7 @@ const maxRunningCalls = 64
 type callParams struct {
 	Service string `json:"service" required:"true"`
 	body
-	To         *string  `json:"to"`
+	To         selector `json:"to"`
 	Idempotent bool     `json:"idempotent"`
 	Wait       *seconds `json:"wait"`
 	Timeout    seconds  `json:"timeout"`
@@ -39,9 +39,6 @@ func (p *callParams) baseName() string {
 func (s *session) call(p callParams) (task, error) {
 	if err := service.CheckName(p.baseName()); err != nil {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
-	}
-	if p.To != nil && *p.To == "" {
-		return task{}, errorf(codeParams, "to is empty: pass a peer, or omit it to call any")
 	}
 	request, err := p.bytes()
 	// The client may be calling a service that it registered in an earlier line.
@@ -81,13 +78,13 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 	}
 	isFound := func() bool { return !errors.Is(s.checkServed(p, request), lookup.ErrNoPeer) }
 	w := lookup.Wait{Node: s.node, Time: wait, Scope: waitrule.One, Audience: lookup.InGroup(naming.ServiceGroup + p.baseName()), IsHere: isFound}
-	if p.To != nil {
-		w.Audience = lookup.Called(s.node, *p.To)
+	if p.To != "" {
+		w.Audience = lookup.Called(s.node, string(p.To))
 	}
 	if err := w.Run(ctx); err != nil {
 		return nil, err
 	}
-	if p.To == nil {
+	if p.To == "" {
 		err := s.checkServed(p, request)
 		if errors.Is(err, lookup.ErrNoPeer) {
 			return nil, errorf(codeNoReceiver, "%s", lookup.NoServer(s.node, p.baseName()))
@@ -95,7 +92,7 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 		return options, err
 	}
 	servers, _ := s.servers(p, request)
-	peer, err := lookup.ResolveNode(ctx, s.node, servers, *p.To)
+	peer, err := lookup.ResolveNode(ctx, s.node, servers, string(p.To))
 	if err != nil {
 		return nil, err
 	}
@@ -112,8 +109,8 @@ func (s *session) servers(p *callParams, request []byte) (_ []zyre.Peer, refusal
 func (s *session) checkServed(p *callParams, request []byte) error {
 	peers, refusal := s.servers(p, request)
 	switch {
-	case p.To != nil:
-		_, err := lookup.FindNode(s.node, peers, *p.To)
+	case p.To != "":
+		_, err := lookup.FindNode(s.node, peers, string(p.To))
 		return err
 	case len(peers) > 0 || s.served.offers(p.baseName()):
 		return nil

@@ -107,6 +107,17 @@ func (n *names) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	return json.UnmarshalDecode(d, &(*n)[0])
 }
 
+// A selector is an optional parameter that narrows a request. It must not be empty, which would widen it.
+type selector string
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (s *selector) UnmarshalText(text []byte) error {
+	if *s = selector(text); *s == "" {
+		return errors.New("it is empty") // see describeValue
+	}
+	return nil
+}
+
 // A shape describes the struct for the parameters of a method.
 type shape struct {
 	required []requiredField
@@ -207,6 +218,8 @@ func describeValue(invalid *json.SemanticError) string {
 			return fmt.Sprintf("expected base64 with padding: %v", invalid.Err)
 		}
 		want = "a string"
+	case reflect.TypeFor[selector]():
+		return "expected a string that is not empty: omit the field instead"
 	case reflect.TypeFor[string](), reflect.TypeFor[byteString]():
 		want = "a string"
 	case reflect.TypeFor[bool]():

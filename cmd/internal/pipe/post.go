@@ -28,9 +28,9 @@ const (
 )
 
 type postParams struct {
-	Peer    string `json:"peer"`
-	To      string `json:"to"` // a synonym of Peer, as in "call"
-	Service string `json:"service"`
+	Peer    selector `json:"peer"`
+	To      selector `json:"to"` // a synonym of Peer, as in "call"
+	Service string   `json:"service"`
 	body
 	Expires seconds  `json:"expires"`
 	Wait    *seconds `json:"wait"`
@@ -46,7 +46,7 @@ type receipt struct {
 
 // letter returns the letter, and the name of its receiver if that still has to be resolved.
 func (p *postParams) letter() (l letters.Letter, name string, err error) {
-	to := cmp.Or(p.Peer, p.To)
+	to := string(cmp.Or(p.Peer, p.To))
 	switch {
 	case p.Peer != "" && p.To != "":
 		return l, "", errorf(codeParams, "peer and to are aliases: pass only one")

@@ -3,6 +3,7 @@ package rostercmd
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -91,10 +92,10 @@ func newRoles() *cobra.Command {
   zyre roster roles gw gateway backup`,
 		Args: cli.Wants(1, -1, "the NAME of a member, and its roles"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 {
+			roles := splitRoles(args[1:])
+			if len(roles) == 0 && !slices.Equal(args[1:], []string{""}) {
 				return m.missingRoles(args[0])
 			}
-			roles := splitRoles(args[1:])
 			return m.change(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.SetRoles(s.dir, args[0], roles...); err != nil {
 					return err

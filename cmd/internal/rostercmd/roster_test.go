@@ -63,6 +63,7 @@ func TestMemberLifecycle(t *testing.T) {
 	n.want(cli.ExitOK, `gw +gateway,backup +here`, office, "list", "--wait", "1m")
 	n.want(cli.ExitOK, "Roster 3 is at: gw, office", office, "roles", "gw", "lamp", "--wait", "1m")
 	n.want(cli.ExitUsage, "gw has these roles: lamp\n.*pass '' instead", office, "roles", "gw")
+	n.want(cli.ExitUsage, "gw has these roles: lamp", office, "roles", "gw", ",")
 	n.want(cli.ExitUsage, "nobody is not a member", office, "roles", "nobody")
 	n.want(cli.ExitOK, "gw has no roles", office, "roles", "gw", "", "--wait", "1m")
 	n.want(cli.ExitFailure, "only the owner", gw, "roles", "gw", "admin", "--wait", "50ms")

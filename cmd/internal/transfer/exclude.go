@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -49,6 +50,15 @@ func (l *Exclusions) Type() string { return "stringArray" }
 
 // Set adds a pattern.
 func (l *Exclusions) Set(pattern string) error {
+	// In {/a,b/}, each alternative has its own anchor and readings.
+	if list := regexp.MustCompile(`^\{([^{}[\\]*,[^{}[\\]*)\}$`).FindStringSubmatch(pattern); list != nil {
+		for alternative := range strings.SplitSeq(list[1], ",") {
+			if err := l.Set(strings.TrimSpace(alternative)); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 	glob, isForDirs := strings.CutSuffix(norm.NFC.String(filepath.ToSlash(pattern)), "/")
 	e := exclusion{glob: strings.TrimPrefix(path.Clean("/"+glob), "/"), isAnchored: strings.Contains(glob, "/"), isForDirs: isForDirs}
 	e.written = strings.TrimSuffix(filepath.ToSlash(pattern), "/")

@@ -14,14 +14,15 @@ import (
 func TestExclusions(t *testing.T) {
 	files := []string{"build", "build/a.o", "src/build", "src/build/b.log", "src/c.o", "e\u0301"}
 	for pattern, want := range map[string]string{
-		"build":           "build build/a.o src/build src/build/b.log",
-		"build/":          "build/a.o src/build/b.log",
-		"/build":          "build build/a.o",
-		"./src/build":     "src/build src/build/b.log",
-		"project/src/c.o": "src/c.o",
-		"*.o":             "build/a.o src/c.o",
-		"src/**/*.{o,a}":  "src/c.o",
-		"\u00e9":          "e\u0301",
+		"build":                      "build build/a.o src/build src/build/b.log",
+		"build/":                     "build/a.o src/build/b.log",
+		"/build":                     "build build/a.o",
+		"./src/build":                "src/build src/build/b.log",
+		"project/src/c.o":            "src/c.o",
+		"{/build/, project/src/c.o}": "build/a.o src/c.o",
+		"*.o":                        "build/a.o src/c.o",
+		"src/**/*.{o,a}":             "src/c.o",
+		"\u00e9":                     "e\u0301",
 	} {
 		var l Exclusions
 		check.NoError(t, l.Set(pattern))

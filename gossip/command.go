@@ -1,16 +1,11 @@
 package gossip
 
 import (
-	"fmt"
-
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Command is a request or notification from the node: one of the types below.
-type Command interface {
-	fmt.Stringer
-	command()
-}
+type Command interface{ command() }
 
 // Publish sets the endpoint and the key in this node's tuple. If Endpoint is zero, the
 // node can't be reached at present, and nothing is published.
@@ -46,30 +41,3 @@ func (*Publish) command() {}
 func (*Met) command()     {}
 func (*Gone) command()    {}
 func (*Stop) command()    {}
-
-func (c *Publish) String() string {
-	if c.Endpoint.Port == 0 {
-		return "publish nothing"
-	}
-	return "publish " + (&Hint{Endpoint: c.Endpoint, Key: c.Key}).Value()
-}
-
-func (c *Met) String() string {
-	verb := "met"
-	if c.Indirect {
-		verb = "met indirectly"
-	}
-	return fmt.Sprintf("%s %s at %s", verb, short(c.ID), (&Hint{Endpoint: c.Endpoint, Key: c.Key}).Value())
-}
-
-func (c *Gone) String() string {
-	if c.Sure {
-		return fmt.Sprintf("gone %s surely", short(c.ID))
-	}
-	if c.Untried {
-		return fmt.Sprintf("gone %s untried", short(c.ID))
-	}
-	return fmt.Sprintf("gone %s", short(c.ID))
-}
-
-func (*Stop) String() string { return "stop" }

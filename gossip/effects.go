@@ -1,9 +1,6 @@
 package gossip
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -63,28 +60,6 @@ func (fx *Effects) Reset() {
 	fx.Notes = fx.Notes[:0]
 }
 
-// String formats fx with one effect on each line, in the order in which they are
-// performed.
-func (fx *Effects) String() string {
-	var b strings.Builder
-	for i := range fx.Dials {
-		fmt.Fprintf(&b, "dial %s %s\n", fx.Dials[i].Link, fx.Dials[i].Endpoint)
-	}
-	for i := range fx.Sends {
-		fmt.Fprintf(&b, "send %s %s\n", fx.Sends[i].Link, &fx.Sends[i].Msg)
-	}
-	for i := range fx.Finds {
-		fmt.Fprintln(&b, &fx.Finds[i])
-	}
-	for i := range fx.Closes {
-		fmt.Fprintln(&b, &fx.Closes[i])
-	}
-	for i := range fx.Notes {
-		fmt.Fprintln(&b, &fx.Notes[i])
-	}
-	return b.String()
-}
-
 func (f *Find) String() string {
 	if f.Gone {
 		return "find " + short(f.ID) + " gone"
@@ -96,16 +71,5 @@ func (f *Find) String() string {
 	return text
 }
 
-func (c *Close) String() string {
-	if c.Flush {
-		return fmt.Sprintf("close %s after flush: %s", c.Link, c.Reason)
-	}
-	return fmt.Sprintf("close %s: %s", c.Link, c.Reason)
-}
-
-func (n *Note) String() string {
-	if n.Info == "" {
-		return "note " + n.Text
-	}
-	return "note " + n.Text + ": " + n.Info
-}
+// short returns the first 8 hex digits of an ID, for display.
+func short(id zre.ID) string { return id.String()[:8] }

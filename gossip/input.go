@@ -1,33 +1,17 @@
 package gossip
 
 import (
-	"fmt"
 	"net/netip"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Link is the number that identifies a connection. Numbers are never reused.
+// Link is the number that identifies a connection. Numbers are never reused. Those of connections
+// to hubs are odd, and those of leaves are even.
 type Link uint64
 
-// Dialled reports whether the link is a connection to a hub, whose number the engine has
-// assigned. The others are connections of leaves.
-func (l Link) Dialled() bool { return l&1 == 1 }
-
-// String returns a name such as "hub7" or "leaf8".
-func (l Link) String() string {
-	if l.Dialled() {
-		return fmt.Sprintf("hub%d", uint64(l))
-	}
-	return fmt.Sprintf("leaf%d", uint64(l))
-}
-
 // Input is an external event that the driver passes to Step. It is one of the types below.
-type Input interface {
-	fmt.Stringer
-	input()
-}
+type Input interface{ input() }
 
 // Up reports that a dialed link has completed its ZMTP handshake. Hub is the ID that a go-zyre hub
 // announces in READY, or zero for a CZMQ hub. Own is true if the link leads to a listener of this
@@ -83,32 +67,3 @@ func (*Malformed) input() {}
 func (*Wrote) input()     {}
 func (*Lost) input()      {}
 func (*Tick) input()      {}
-
-func (i *Up) String() string {
-	if i.Hub.IsZero() {
-		return fmt.Sprintf("up %s", i.Link)
-	}
-	return fmt.Sprintf("up %s id %s", i.Link, short(i.Hub))
-}
-
-func (i *Accepted) String() string { return fmt.Sprintf("accepted %s from %s", i.Link, i.Remote) }
-
-func (i *Read) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "read %s", i.Link)
-	for k := range i.Msgs {
-		b.WriteString(" | " + i.Msgs[k].String())
-	}
-	return b.String()
-}
-
-func (i *Malformed) String() string {
-	return fmt.Sprintf("malformed %s frames %d %q", i.Link, i.Frames, i.What)
-}
-
-func (i *Wrote) String() string { return fmt.Sprintf("wrote %s bytes %d", i.Link, i.Bytes) }
-func (i *Lost) String() string  { return fmt.Sprintf("lost %s %q", i.Link, i.Why) }
-func (*Tick) String() string    { return "tick" }
-
-// short returns the first 8 hex digits of an ID, for display.
-func short(id zre.ID) string { return id.String()[:8] }

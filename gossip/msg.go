@@ -114,11 +114,3 @@ func parseBody(kind Kind, rest []byte) (Msg, error) {
 	}
 	return Msg{Kind: kind, Key: string(key), Value: string(value)}, nil
 }
-
-// String formats the message for scripts and traces.
-func (m *Msg) String() string {
-	if !m.hasBody() {
-		return m.Kind.String()
-	}
-	return fmt.Sprintf("%s %.48q %.340q", m.Kind, m.Key, m.Value)
-}

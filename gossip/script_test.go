@@ -86,7 +86,7 @@ func (s *script) do(l *enginetest.Line) string {
 func (s *script) act(l *enginetest.Line) string {
 	text := l.Rest()
 	if c := parseCommand(l.Part(text)); c != nil {
-		if c.String() != text {
+		if fmt.Sprint(c) != text {
 			l.Fail("that is printed as %q", c)
 		}
 		if err := s.e.Do(s.now, c, &s.fx); err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/content/packing"
-	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/link/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
@@ -221,7 +219,7 @@ func (c *driver) note(n *engine.Note) {
 		return
 	}
 	level := slog.LevelInfo
-	if n.IsWarning || strings.HasPrefix(n.Text, verdict.ListTruncated) {
+	if n.IsWarning {
 		level = slog.LevelWarn
 	}
 	c.log.LogAttrs(context.Background(), level, n.Text, slog.String("info", n.Info))

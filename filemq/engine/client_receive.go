@@ -112,7 +112,7 @@ func (c *Client) inboxFor(m *wire.Msg, fx *Effects) (*subscription, string) {
 		c.reportRefusal(m, why, fx)
 		if c.last.path != m.Name {
 			c.last = finished{path: m.Name, size: -1} // report it only once
-			fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: m.Name, Err: why})
+			fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Path: m.Name, Err: why})
 		}
 		break
 	}
@@ -138,7 +138,7 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 		return
 	case e.Size > c.cfg.Limits.File:
 		c.incoming.skip = true
-		c.reportRefusal(m, c.tooLarge(w, m.Name, e, fx), fx)
+		c.reportRefusal(m, c.tooLarge(m.Name, e, fx), fx)
 		return
 	}
 	c.incoming.from = int64(m.Offset)
@@ -148,9 +148,9 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 }
 
 // tooLarge refuses a file, and returns the reason.
-func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) error {
+func (c *Client) tooLarge(path string, e Entry, fx *Effects) error {
 	why := fmt.Errorf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)
-	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e, Err: why})
+	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Path: path, Entry: e, Err: why})
 	return why
 }
 
@@ -205,7 +205,7 @@ func (c *Client) write(now mono.Time, cur *incomingFile, m *wire.Msg, fx *Effect
 			return
 		}
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepWrite, Serial: cur.serial, Sub: cur.sub, Offset: at, Data: m.Chunk})
-		fx.Events = append(fx.Events, Event{Kind: Progress, Link: c.server.link, Sub: cur.sub, Path: cur.path, Entry: cur.entry, Offset: cur.at})
+		fx.Events = append(fx.Events, Event{Kind: Progress, Link: c.server.link, Path: cur.path, Entry: cur.entry, Offset: cur.at})
 	}
 }
 
@@ -219,7 +219,7 @@ func (c *Client) abandonFile(now mono.Time, cur *incomingFile, why error, fx *Ef
 // fileFailed reports that a file has failed, and schedules another request.
 func (c *Client) fileFailed(now mono.Time, a *incomingFile, why error, fx *Effects) {
 	c.stats.Failed++
-	fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.at, Err: why})
+	fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Path: a.path, Entry: a.entry, Offset: a.at, Err: why})
 	for _, w := range c.subs {
 		if w.sub == a.sub {
 			c.repair(now, w)
@@ -259,7 +259,7 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 	if a.link != 0 && !c.fetched(now, a, in, fx) {
 		return
 	}
-	ev := Event{Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.from}
+	ev := Event{Link: c.server.link, Path: a.path, Entry: a.entry, Offset: a.from}
 	switch {
 	case in.Err != nil:
 		c.commitFailed(now, a, in, fx)
@@ -285,5 +285,5 @@ func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effe
 		c.fileFailed(now, a, in.Err, fx)
 		return
 	}
-	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Err: in.Err})
+	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Path: a.path, Entry: a.entry, Err: in.Err})
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/order"
-	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // subState is the state of a subscription.
@@ -58,7 +57,7 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 	w := c.subs[i]
 	if in.Err != nil {
 		// Without the list of files, the server would send everything again.
-		fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Sub: w.sub, Path: w.path, Err: in.Err})
+		fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Path: w.path, Err: in.Err})
 		w.state = idle
 		c.repair(now, w)
 		return
@@ -136,12 +135,12 @@ func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	w := c.server.pendingSub
 	c.server.pendingSub = nil
 	if c.server.unlisted.hasFiles() {
-		fx.note(verdict.ListTruncated+"the server has read only a part of our list, because it is full or does not support longer ones", w.path)
+		fx.warnTruncated("the server has read only a part of our list, because it is full or does not support longer ones", w.path)
 	}
 	c.server.unlisted = Prepared{}
 	flow := &c.server.flow
 	flow.rtt = min(flow.rtt, now.Sub(flow.askedAt))
-	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Sub: w.sub, Path: w.path})
+	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Path: w.path})
 	c.server.backoff = dialBackoff.First
 	if !c.server.granted {
 		c.server.granted = true

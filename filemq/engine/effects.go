@@ -1,10 +1,6 @@
 package engine
 
 import (
-	"fmt"
-	"strings"
-	"time"
-
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 )
 
@@ -109,95 +105,6 @@ func (fx *Effects) Reset() {
 	fx.Notes = fx.Notes[:0]
 }
 
-// String formats fx with one effect on each line, in the order in which they are
-// performed.
-func (fx *Effects) String() string {
-	var b strings.Builder
-	for i := range fx.Dials {
-		fmt.Fprintln(&b, "dial", fx.Dials[i].Link)
-	}
-	for i := range fx.Keeps {
-		fmt.Fprintln(&b, &fx.Keeps[i])
-	}
-	for i := range fx.Sends {
-		fmt.Fprintf(&b, "send %s %s\n", fx.Sends[i].Link, &fx.Sends[i].Msg)
-	}
-	for i := range fx.Loads {
-		fmt.Fprintln(&b, &fx.Loads[i])
-	}
-	for i := range fx.Prepares {
-		fmt.Fprintf(&b, "prepare sub%d #%d\n", fx.Prepares[i].Sub, fx.Prepares[i].Serial)
-	}
-	for i := range fx.Closes {
-		fmt.Fprintln(&b, &fx.Closes[i])
-	}
-	for i := range fx.Events {
-		fmt.Fprintln(&b, "event", &fx.Events[i])
-	}
-	for i := range fx.Notes {
-		fmt.Fprintln(&b, &fx.Notes[i])
-	}
-	return b.String()
-}
-
-func (l *Load) String() string {
-	if l.N == 0 {
-		return fmt.Sprintf("unload %s %s", l.Link, l.Entry.Path)
-	}
-	if l.Digest {
-		return fmt.Sprintf("load %s SHA-1 of %s", l.Link, l.Entry.Path)
-	}
-	if l.Pack {
-		return fmt.Sprintf("load %s %s at %d, %d bytes to pack", l.Link, l.Entry.Path, l.Offset, l.N)
-	}
-	return fmt.Sprintf("load %s %s at %d, %d bytes", l.Link, l.Entry.Path, l.Offset, l.N)
-}
-
-func (k *Keep) String() string {
-	switch k.Op {
-	case KeepBegin:
-		return fmt.Sprintf("begin #%d sub%d %s", k.Serial, k.Sub, &k.Entry)
-	case KeepWrite:
-		return fmt.Sprintf("write #%d at %d, %d bytes", k.Serial, k.Offset, len(k.Data))
-	case KeepCommit:
-		return fmt.Sprintf("commit #%d as %d bytes, mtime %s", k.Serial, k.Entry.Size, formatTime(k.Entry.ModTime))
-	case KeepStop:
-		return fmt.Sprintf("stop #%d", k.Serial)
-	case KeepDiscard:
-		return fmt.Sprintf("discard #%d", k.Serial)
-	case KeepDelete:
-		return fmt.Sprintf("delete #%d sub%d %s", k.Serial, k.Sub, k.Entry.Path)
-	case KeepFetch:
-		return fmt.Sprintf("fetch #%d sub%d %s by port %d", k.Serial, k.Sub, &k.Entry, k.Pieces)
-	case KeepEarly:
-		return fmt.Sprintf("early sub%d %s by port %d", k.Sub, &k.Entry, k.Pieces)
-	case KeepModes:
-		return fmt.Sprintf("modes #%d sub%d %s %s", k.Serial, k.Sub, k.Entry.Path, k.Entry.Modes)
-	}
-	return fmt.Sprintf("keep %d", uint8(k.Op))
-}
-
-func formatTime(t time.Time) string {
-	if t.IsZero() {
-		return "unknown"
-	}
-	return t.UTC().Format(time.RFC3339Nano)
-}
-
-func (c *Close) String() string {
-	if c.Flush {
-		return fmt.Sprintf("close %s after flush: %s", c.Link, c.Reason)
-	}
-	return fmt.Sprintf("close %s: %s", c.Link, c.Reason)
-}
-
-func (n *Note) String() string {
-	if n.Info == "" {
-		return "note " + n.Text
-	}
-	return "note " + n.Text + ": " + n.Info
-}
-
 // note adds a note unless it repeats the last one, because a batch may contain the same error a
 // thousand times.
 //
@@ -207,4 +114,10 @@ func (fx *Effects) note(text, info string) {
 		return
 	}
 	fx.Notes = append(fx.Notes, Note{Text: text, Info: info})
+}
+
+// warnTruncated warns that a client's list of files is incomplete.
+func (fx *Effects) warnTruncated(why, info string) {
+	fx.note("unchanged files may be sent again: "+why, info)
+	fx.Notes[len(fx.Notes)-1].IsWarning = true
 }

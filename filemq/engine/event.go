@@ -2,7 +2,6 @@ package engine
 
 import (
 	"fmt"
-	"strconv"
 )
 
 // EventKind is the type of an [Event].
@@ -52,8 +51,6 @@ type Event struct {
 	Link Link
 	// Client is the name that a client has reported to the server.
 	Client string
-	// Sub is the subscription number. It is set only in a client's events.
-	Sub int
 	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string
 	// Entry describes the file. For Progress and Failed, some fields may be unset. In a client's
@@ -67,34 +64,4 @@ type Event struct {
 	Err   error
 	// Behind is true, for a server's Disconnected, if the client had not received everything.
 	Behind bool
-}
-
-// String formats the event for scripts and traces.
-func (ev *Event) String() string {
-	s := ev.Kind.String() + " " + ev.Link.String()
-	if ev.Client != "" {
-		s += " " + strconv.Quote(ev.Client)
-	}
-	if ev.Path != "" {
-		s += " " + ev.Path
-	}
-	switch ev.Kind {
-	case Subscribed:
-		s += fmt.Sprintf(" cache of %d", ev.Files)
-	case Progress:
-		s += fmt.Sprintf(" %d of %d", ev.Offset, ev.Entry.Size)
-	case Sent, Delivered:
-		switch {
-		case ev.Entry.Deleted:
-			s += " deleted"
-		case ev.Offset > 0:
-			s += fmt.Sprintf(" %d bytes, from %d", ev.Entry.Size, ev.Offset)
-		default:
-			s += fmt.Sprintf(" %d bytes", ev.Entry.Size)
-		}
-	}
-	if ev.Err != nil {
-		s += ": " + ev.Err.Error()
-	}
-	return s
 }

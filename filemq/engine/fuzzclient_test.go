@@ -113,7 +113,7 @@ func (w *fuzzedClient) check() {
 		s := &w.fx.Sends[i]
 		w.greeted = w.greeted || s.Msg.Kind == wire.OHAI
 		if s.Link != w.link || !w.greeted || s.Msg.Kind == wire.CHEEZBURGER {
-			w.t.Fatalf("sent %s on %s", &s.Msg, s.Link)
+			w.t.Fatalf("sent %s on %s", formatMsg(&s.Msg), s.Link)
 		}
 	}
 	for _, p := range w.fx.Prepares {

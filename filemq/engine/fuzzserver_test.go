@@ -161,7 +161,7 @@ func (w *fuzzedServer) check() {
 		case wire.CHEEZBURGER:
 			w.checkBurger(line, m)
 		default:
-			w.t.Fatalf("sent %s", m)
+			w.t.Fatalf("sent %s", formatMsg(m))
 		}
 		if line.queued += m.Size(); m.Kind != wire.CHEEZBURGER {
 			continue // answers have their own limit
@@ -195,22 +195,22 @@ func (w *fuzzedServer) check() {
 
 func (w *fuzzedServer) checkBurger(line *fuzzedConn, m *wire.Msg) {
 	if uint64(len(m.Chunk)) > line.granted {
-		w.t.Fatalf("%s, with credit for %d", m, line.granted)
+		w.t.Fatalf("%s, with credit for %d", formatMsg(m), line.granted)
 	}
 	line.granted -= uint64(len(m.Chunk))
 	switch {
 	case m.Op == wire.Delete:
 		if line.path != "" || m.Offset != 0 || len(m.Chunk) > 0 || m.EOF {
-			w.t.Fatalf("%s in the middle of %s, or with leftovers", m, line.path)
+			w.t.Fatalf("%s in the middle of %s, or with leftovers", formatMsg(m), line.path)
 		}
 		return
 	case line.path == "":
 		line.path, line.at = m.Name, m.Offset
 	case line.path != m.Name || line.at != m.Offset:
-		w.t.Fatalf("%s, while %s is at %d", m, line.path, line.at)
+		w.t.Fatalf("%s, while %s is at %d", formatMsg(m), line.path, line.at)
 	}
 	if line.at += uint64(len(m.Chunk)); m.EOF != (len(m.Chunk) == 0) {
-		w.t.Fatalf("%s", m)
+		w.t.Fatalf("%s", formatMsg(m))
 	}
 	if m.EOF {
 		line.path = ""

@@ -106,6 +106,6 @@ func (c *Client) receiveModes(m *wire.Msg, fx *Effects) bool {
 // keptModes handles the result of a KeepModes. Success causes no event, because nothing was delivered.
 func (c *Client) keptModes(a *incomingFile, in *Kept, fx *Effects) {
 	if in.Err != nil {
-		fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Err: in.Err})
+		fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Path: a.path, Entry: a.entry, Err: in.Err})
 	}
 }

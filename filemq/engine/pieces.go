@@ -104,7 +104,7 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 		c.stats.Ignored++
 		fx.note("file ignored: it was announced without size or digest", m.Name)
 	case e.Size > c.cfg.Limits.File:
-		c.report(a, &Kept{Err: c.tooLarge(w, m.Name, e, fx)}, fx)
+		c.report(a, &Kept{Err: c.tooLarge(m.Name, e, fx)}, fx)
 	case a.delta && w.plain:
 		c.askWhole(a, fx)
 	default:
@@ -157,6 +157,6 @@ func (c *Client) report(a *incomingFile, result *Kept, fx *Effects) {
 func (c *Client) fetching(in *Fetching, fx *Effects) {
 	if a := c.ending[in.Serial]; a != nil {
 		a.at = in.Bytes
-		fx.Events = append(fx.Events, Event{Kind: Progress, Link: a.link, Sub: a.sub, Path: a.path, Entry: a.entry, Offset: a.at})
+		fx.Events = append(fx.Events, Event{Kind: Progress, Link: a.link, Path: a.path, Entry: a.entry, Offset: a.at})
 	}
 }

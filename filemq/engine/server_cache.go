@@ -6,7 +6,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/preset"
-	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // cacheUnit is the number of path bytes that count as one more entry. A name of one byte below a
@@ -35,7 +34,7 @@ func (s *Server) readList(c *client, news *sub, m *wire.Msg, fx *Effects) (isDon
 		fits = s.readCache(news, m)
 	}
 	if !fits {
-		fx.note(verdict.ListTruncated+"the clients' lists exceed Limits.CacheEntries", c.name())
+		fx.warnTruncated("the clients' lists exceed Limits.CacheEntries", c.name())
 	}
 	if _, hasMore := m.Options.Get(optionMore); !hasMore || !fits {
 		return true

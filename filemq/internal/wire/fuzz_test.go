@@ -24,7 +24,7 @@ func FuzzParse(f *testing.F) {
 		}
 		if err != nil {
 			if !errors.Is(err, ErrMalformed) || !same(m, Msg{}) {
-				t.Fatalf("%s, %v", &m, err)
+				t.Fatalf("%+v, %v", &m, err)
 			}
 			return
 		}
@@ -34,7 +34,7 @@ func FuzzParse(f *testing.F) {
 		}
 		m2, err := Parse(again)
 		if err != nil || !same(m, m2) {
-			t.Fatalf("%s became %s, %v", &m, &m2, err)
+			t.Fatalf("%+v became %+v, %v", &m, &m2, err)
 		}
 		pairs := 0
 		for name, value := range m.Options.All() {
@@ -45,6 +45,5 @@ func FuzzParse(f *testing.F) {
 		if pairs != m.Options.Len() {
 			t.Fatalf("%d options, %d read", m.Options.Len(), pairs)
 		}
-		_ = m.String()
 	})
 }

@@ -2,10 +2,8 @@ package wire
 
 import (
 	"encoding/binary"
-	"fmt"
 	"iter"
 	"strconv"
-	"strings"
 )
 
 // Hash is an encoded list of name-value pairs, which is decoded lazily. The zero value is empty. In
@@ -52,30 +50,6 @@ func (h *Hash) Get(name string) (value []byte, ok bool) {
 		}
 	}
 	return nil, false
-}
-
-// String returns {name=value …} with the first few pairs and shortened values.
-func (h *Hash) String() string {
-	const most = 8
-	var b strings.Builder
-	n := 0
-	for name, value := range h.All() {
-		if n++; n > most {
-			fmt.Fprintf(&b, " … %d", h.Len())
-			break
-		}
-		if n > 1 {
-			b.WriteByte(' ')
-		}
-		fmt.Fprintf(&b, "%.40s=%.16s", escape(name), escape(value))
-	}
-	return "{" + b.String() + "}"
-}
-
-// escape escapes unprintable bytes.
-func escape(b []byte) string {
-	s := strconv.QuoteToASCII(string(b[:min(len(b), 64)]))
-	return s[1 : len(s)-1]
 }
 
 func (h *Hash) append(dst []byte) []byte {

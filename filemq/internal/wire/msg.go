@@ -2,7 +2,6 @@ package wire
 
 import (
 	"fmt"
-	"strings"
 )
 
 // Kind is the type of a message.
@@ -93,37 +92,3 @@ type Msg struct {
 
 // Hello returns an OHAI message for the supported protocol version.
 func Hello() Msg { return Msg{Kind: OHAI, Protocol: Protocol, Version: Version} }
-
-// String formats the message for scripts and traces. It prints only the size of a chunk.
-func (m *Msg) String() string {
-	switch m.Kind {
-	case OHAI:
-		if m.Protocol != Protocol || m.Version != Version {
-			return fmt.Sprintf("OHAI %.40q %d", m.Protocol, m.Version)
-		}
-	case ICANHAZ:
-		return strings.TrimSpace(fmt.Sprintf("ICANHAZ %.300s %s cache %s", m.Path, &m.Options, &m.Cache))
-	case NOM:
-		return fmt.Sprintf("NOM %d", m.Credit)
-	case CHEEZBURGER:
-		return m.cheezburgerString()
-	case SRSLY, RTFM:
-		return fmt.Sprintf("%s %q", m.Kind, m.Reason)
-	}
-	return m.Kind.String()
-}
-
-func (m *Msg) cheezburgerString() string {
-	s := fmt.Sprintf("CHEEZBURGER %d", m.Sequence)
-	if m.Op == Delete {
-		return fmt.Sprintf("%s delete %.300s", s, m.Name)
-	}
-	s = fmt.Sprintf("%s %.300s at %d, %d bytes", s, m.Name, m.Offset, len(m.Chunk))
-	if m.EOF {
-		s += ", end"
-	}
-	if m.Headers.Len() > 0 {
-		s += " " + m.Headers.String()
-	}
-	return s
-}

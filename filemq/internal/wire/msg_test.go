@@ -72,7 +72,7 @@ func TestVectors(t *testing.T) {
 		frame := unhex(t, v.frame)
 		m, err := Parse(frame)
 		if err != nil || !same(m, v.m) {
-			t.Errorf("%s: read %s, %v", v.name, &m, err)
+			t.Errorf("%s: read %+v, %v", v.name, &m, err)
 		}
 		if got := v.m.Append(nil); hex.EncodeToString(got) != v.frame || len(got) != v.m.Size() {
 			t.Errorf("%s: wrote %x, want %s; size %d", v.name, got, v.frame, v.m.Size())
@@ -86,7 +86,7 @@ func TestVectors(t *testing.T) {
 		}
 		for n := range len(frame) {
 			if m, err := Parse(frame[:n]); !errors.Is(err, ErrMalformed) || !same(m, Msg{}) {
-				t.Errorf("the first %d bytes of %s: %s, %v", n, v.name, &m, err)
+				t.Errorf("the first %d bytes of %s: %+v, %v", n, v.name, &m, err)
 			}
 		}
 	}
@@ -105,7 +105,7 @@ func TestParseRefuses(t *testing.T) {
 		"a chunk of 4 GiB":       "aaa3080000000000000000010000000a2f736d616c6c2e747874000000000000000000" + "00000000" + "ffffffff00",
 	} {
 		if m, err := Parse(unhex(t, frame)); !errors.Is(err, ErrMalformed) || !same(m, Msg{}) {
-			t.Errorf("%s: %s, %v", name, &m, err)
+			t.Errorf("%s: %+v, %v", name, &m, err)
 		}
 	}
 }
@@ -124,9 +124,6 @@ func TestHashIsReadInOrder(t *testing.T) {
 	}
 	if _, ok := h.Get("b"); ok {
 		t.Error("there is no b")
-	}
-	if h = pairs("k\n", strings.Repeat("v", 100)); h.String() != `{k\n=`+strings.Repeat("v", 16)+`}` {
-		t.Errorf("%s", &h)
 	}
 }
 

@@ -78,6 +78,3 @@ type Options struct {
 	// replaces the previous one. It must not block or call the client.
 	OnChanging func(paths []string)
 }
-
-// ListTruncated begins an engine's note that a client's list of files is incomplete. It is logged as a warning.
-const ListTruncated = "unchanged files may be sent again: "

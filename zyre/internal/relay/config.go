@@ -21,16 +21,15 @@ type Config struct {
 	Secure bool
 	// LowPower makes the Relay send fewer PINGs to go-zyre hubs.
 	LowPower bool
-	Limits   gossip.Limits
 	// Link contains the limits for connections. The relay sets Message and Frames itself.
 	Link link.Limits
 	Seed uint64
-	// Transport opens connections. If nil, the Relay uses TCP.
+	// Transport opens connections.
 	Transport Transport
 	// Serves reports whether leaves may connect to an address of this host. If nil, they
 	// may connect to all.
 	Serves func(local netip.Addr) bool
-	// Handler receives the results. It may be nil.
+	// Handler receives the results.
 	Handler Handler
 }
 
@@ -55,23 +54,7 @@ type Transport interface {
 // Listener accepts connections until it is closed.
 type Listener interface {
 	Addr() netip.AddrPort
-	Stats() link.ListenerStats
 	Close() error
-}
-
-// tcp is the Transport of the operating system.
-type tcp struct{}
-
-func (tcp) Listen(ctx context.Context, addr string, cfg link.Config, accept func(*link.Conn)) (Listener, error) {
-	l, err := link.Listen(ctx, addr, cfg, accept)
-	if err != nil {
-		return nil, err
-	}
-	return l, nil
-}
-
-func (tcp) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
-	return link.Dial(ctx, eps, cfg)
 }
 
 // Limits of a connection. A tuple that exceeds gossip.Limits is ignored, and a message that exceeds

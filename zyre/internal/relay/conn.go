@@ -43,7 +43,7 @@ func (r *Relay) dial(d *gossip.Dial) {
 
 // finishDial waits for the connection and reports the result to the engine.
 func (r *Relay) finishDial(ctx context.Context, w *relayConn, eps []zre.Endpoint) {
-	conn, err := r.transport.Dial(ctx, eps, r.leafConfig())
+	conn, err := r.cfg.Transport.Dial(ctx, eps, r.leafConfig())
 	w.cancel()
 	r.mu.Lock()
 	defer r.unlock()

@@ -82,9 +82,6 @@ func (r *Relay) notify() {
 		n := r.notices
 		r.notices = notices{}
 		r.mu.Unlock()
-		if h == nil {
-			continue
-		}
 		for _, local := range n.locals {
 			h.Connected(local)
 		}

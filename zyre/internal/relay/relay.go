@@ -3,7 +3,6 @@ package relay
 import (
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"sync"
@@ -17,13 +16,12 @@ import (
 
 // Relay is a running gossip engine. Its methods are safe for concurrent use.
 type Relay struct {
-	cfg       Config
-	self      zre.ID // ID of the hub: Config.ID, or a random one
-	transport Transport
-	clock     clock.Clock
-	dials     context.Context
-	cancel    context.CancelFunc
-	inboxes   []Listener
+	cfg     Config
+	self    zre.ID // ID of the hub: Config.ID, or a random one
+	clock   clock.Clock
+	dials   context.Context
+	cancel  context.CancelFunc
+	inboxes []Listener
 
 	// done is closed when the Relay has shut down. work counts goroutines, open connections and
 	// pending alarms.
@@ -51,28 +49,20 @@ type Relay struct {
 // left open.
 func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r := &Relay{
-		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: clock.Start(),
+		cfg: cfg, self: cfg.ID, clock: clock.Start(),
 		done: make(chan struct{}), nextIn: 2,
 		conns: map[gossip.Link]*relayConn{},
-	}
-	if r.transport == nil {
-		r.transport = tcp{}
 	}
 	if r.self.IsZero() {
 		rand.Read(r.self[:]) // never fails
 	}
-	if r.cfg.Seed == 0 {
-		var b [8]byte
-		rand.Read(b[:])
-		r.cfg.Seed = binary.NativeEndian.Uint64(b[:])
-	}
 	r.dials, r.cancel = context.WithCancel(context.Background())
 	r.alarm = clock.NewAlarm(r.onAlarm, &r.work)
 	r.engine = gossip.New(gossip.Config{
-		ID: cfg.ID, Hubs: cfg.Hubs, Secure: cfg.Secure, LowPower: cfg.LowPower, Limits: cfg.Limits, Seed: r.cfg.Seed,
+		ID: cfg.ID, Hubs: cfg.Hubs, Secure: cfg.Secure, LowPower: cfg.LowPower, Seed: cfg.Seed,
 	})
 	for _, addr := range cfg.Bind {
-		l, err := r.transport.Listen(ctx, addr, r.hubConfig(), r.accept)
+		l, err := r.cfg.Transport.Listen(ctx, addr, r.hubConfig(), r.accept)
 		if err != nil {
 			_ = r.Close(context.Background())
 			return nil, fmt.Errorf("gossip: cannot listen at %s: %w", addr, err)

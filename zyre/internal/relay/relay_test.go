@@ -42,6 +42,7 @@ func open(t *testing.T, cfg Config) *party {
 	if cfg.Handler == nil {
 		cfg.Handler = p
 	}
+	cfg.Transport = tcp{}
 	r, err := Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -214,7 +215,7 @@ func (c *caller) Connected(netip.Addr) {}
 
 func TestHandlerMayCallTheRelay(t *testing.T) {
 	h := &caller{done: make(chan error, 1)}
-	r, err := Open(t.Context(), Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: h})
+	r, err := Open(t.Context(), Config{Transport: tcp{}, ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: h})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -231,7 +232,7 @@ func TestHandlerMayCallTheRelay(t *testing.T) {
 func TestAddressInUse(t *testing.T) {
 	_, at := hub(t, "127.0.0.1:0")
 	addr := strings.TrimPrefix(at.String(), "tcp://")
-	if _, err := Open(t.Context(), Config{Bind: []string{"127.0.0.1:0", addr}}); err == nil || !strings.Contains(err.Error(), addr) {
+	if _, err := Open(t.Context(), Config{Transport: tcp{}, Bind: []string{"127.0.0.1:0", addr}}); err == nil || !strings.Contains(err.Error(), addr) {
 		t.Errorf("opened at an address in use: %v", err)
 	}
 }
@@ -248,4 +249,19 @@ func TestCloseIsBounded(t *testing.T) {
 	if err := a.Do(&gossip.Publish{}); err != gossip.ErrStopped {
 		t.Errorf("after Close: %v", err)
 	}
+}
+
+// tcp is the Transport of the operating system.
+type tcp struct{}
+
+func (tcp) Listen(ctx context.Context, addr string, cfg link.Config, accept func(*link.Conn)) (Listener, error) {
+	l, err := link.Listen(ctx, addr, cfg, accept)
+	if err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+func (tcp) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
+	return link.Dial(ctx, eps, cfg)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/link/record"
@@ -91,7 +90,6 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !r.ciphers.Contains(endMarks) || !r.ciphers.Contains(knowsReceipts) {
-		h.warnOutdated(peer)
 		return statusOutdated
 	}
 	s.peer = peer
@@ -111,15 +109,6 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	s.sourcePort = h.nextSourcePort(peer)
 	h.remember(s, s.sourcePort)
 	return statusOK
-}
-
-// warnOutdated logs the refusal of a client that lacks end marks or receipts, because that client can show
-// only the number of the status. It requires h.mu.
-func (h *Host) warnOutdated(peer Peer) {
-	if time.Since(h.warnedOutdatedAt) >= warningInterval {
-		h.warnedOutdatedAt = time.Now()
-		h.cfg.Log.Warn("stream refused", "peer", peer.Name, "error", errOutdated)
-	}
 }
 
 // chargeKey makes s count for the key of its peer, if that had not entered when s was admitted. It

@@ -109,8 +109,6 @@ type Host struct {
 	losses      []loss // the oldest first
 	stoppedAt   time.Time
 
-	warnedOutdatedAt time.Time
-
 	lastSourcePort uint16
 	knownStreams   addressBook // by remote address
 	// knownNodes is by address with port 0. It is separate, so that a node cannot make the host

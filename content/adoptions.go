@@ -13,11 +13,12 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // adoptionsName is the file in an inbox that records which sender has got each directory of "receive --adopt".
-const adoptionsName = ".filemq/adoptions"
+const adoptionsName = formats.StoreDir + "/adoptions"
 
 // seal is a record that shows that the file is intact. An empty file therefore counts as damaged.
 var seal = adoption{Name: ".", IsFinished: true}

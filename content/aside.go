@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
@@ -23,7 +24,7 @@ import (
 )
 
 // asideDir contains the local files that were in the way of a mirror, in a subdirectory for each second.
-const asideDir = ".filemq/aside"
+const asideDir = formats.StoreDir + "/aside"
 
 var errMountPoint = errors.New("a mount point is in the way, and the mirror cannot move it: unmount it")
 

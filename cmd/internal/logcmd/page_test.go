@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
 func TestCollectServesThePage(t *testing.T) {
@@ -27,7 +27,7 @@ func TestCollectServesThePage(t *testing.T) {
 	c.Want("the live page is at http://127.0.0.1:")
 	url := regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(c.Stdout.String())
 	c.Want("with the token in ")
-	token := strings.TrimSpace(string(check.Must(os.ReadFile(db + logfile.TokenSuffix))))
+	token := strings.TrimSpace(string(check.Must(os.ReadFile(db + formats.TokenSuffix))))
 	get := func(path string) string {
 		t.Helper()
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+path, nil)

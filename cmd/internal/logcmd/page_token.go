@@ -14,13 +14,14 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
 const (
 	// tokenName is that file's name in a directory that does not contain the log.
-	tokenName = "log" + logfile.TokenSuffix
+	tokenName = "log" + formats.TokenSuffix
 	// minToken is the minimum token length in bytes.
 	minToken = 16
 )
@@ -65,7 +66,7 @@ func ownToken(db string, log *slog.Logger) pageToken {
 func tokenFiles(db string) (files []string, err error) {
 	if db != "" {
 		if db, err = disk.PrepareStore(db); err == nil {
-			files = append(files, db+logfile.TokenSuffix)
+			files = append(files, db+formats.TokenSuffix)
 		}
 	}
 	if dir := stateDir(); dir != "" {

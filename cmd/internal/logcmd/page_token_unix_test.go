@@ -9,14 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
 func TestTheCollectorsOwnToken(t *testing.T) {
 	const known = "0123456789abcdef0123456789abcdef"
-	const beside, inState = "log.db" + logfile.TokenSuffix, "state/" + tokenName
+	const beside, inState = "log.db" + formats.TokenSuffix, "state/" + tokenName
 	write := func(text string, mode os.FileMode) func() error {
 		return func() error {
 			check.NoError(t, os.WriteFile(beside, []byte(text), mode))
@@ -81,8 +81,8 @@ func TestATokenThatAnotherUserHasChosenIsNotUsed(t *testing.T) {
 	}
 	db := filepath.Join(t.TempDir(), "log.db")
 	check.NoError(t, os.Chmod(filepath.Dir(db), os.ModeSticky|0o777))
-	check.NoError(t, os.WriteFile(db+logfile.TokenSuffix, []byte("chosen-by-another-user"), 0o600))
-	check.NoError(t, os.Chown(db+logfile.TokenSuffix, 61002, 61002))
+	check.NoError(t, os.WriteFile(db+formats.TokenSuffix, []byte("chosen-by-another-user"), 0o600))
+	check.NoError(t, os.Chown(db+formats.TokenSuffix, 61002, 61002))
 	if token := ownToken(db, slog.New(slog.DiscardHandler)); token.text == "chosen-by-another-user" || token.file != "" {
 		t.Errorf("got %+v", token)
 	}

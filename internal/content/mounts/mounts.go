@@ -16,11 +16,12 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 )
 
 // listName is the file in a watched directory that lists the mount points below it, one relative path per
 // line. It exists only if there have been any.
-const listName = ".filemq/mounts"
+const listName = formats.StoreDir + "/mounts"
 
 // listEnd is the last line of that file, which shows that it is complete.
 const listEnd = "/end\n"

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -121,7 +122,7 @@ func (f *File) find(path string) (err error) {
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(f.path + rescueSuffix); err == nil {
+	if _, err := os.Lstat(f.path + formats.RescueSuffix); err == nil {
 		return errRescuing
 	}
 	f.info, err = checkPlace(f.path, f.role)

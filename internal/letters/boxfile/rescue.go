@@ -12,15 +12,13 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 )
 
-// rescueSuffix names the directory in which a damaged box is recovered. Other programs do not open the box
-// while it exists. Once it contains the file rescuedName, that file is the box, even after a crash.
-const (
-	rescueSuffix = ".recovering"
-	rescuedName  = "recovered"
-)
+// rescuedName is a file in the directory with formats.RescueSuffix. Other programs do not open the box while that
+// directory exists. Once it contains this file, the file is the box, even after a crash.
+const rescuedName = "recovered"
 
 var (
 	errZeroed   = fmt.Errorf("the file is %w: it begins with zeros, which can happen after a power cut", disk.ErrDamaged)
@@ -146,10 +144,10 @@ func Reclaim(path string) (report string) {
 // finishRescue replaces the box with its recovered copy, if that is complete, and removes all else that a
 // recovery has left behind.
 func finishRescue(path string) error {
-	rescued := filepath.Join(path+rescueSuffix, rescuedName)
+	rescued := filepath.Join(path+formats.RescueSuffix, rescuedName)
 	_, err := os.Lstat(rescued)
 	if errors.Is(err, fs.ErrNotExist) {
-		_ = os.RemoveAll(path + rescueSuffix) // If it remains, opening the box fails.
+		_ = os.RemoveAll(path + formats.RescueSuffix) // If it remains, opening the box fails.
 		return nil
 	}
 	if err == nil {
@@ -161,7 +159,7 @@ func finishRescue(path string) error {
 	if err != nil {
 		return disk.Explain(path, err)
 	}
-	return cmp.Or(disk.FlushName(path), os.RemoveAll(path+rescueSuffix))
+	return cmp.Or(disk.FlushName(path), os.RemoveAll(path+formats.RescueSuffix))
 }
 
 // neededSize returns the size that a database must have according to its rollback journal or write-ahead

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
@@ -297,7 +298,7 @@ func TestAnInterruptedRescueLosesNothing(t *testing.T) {
 	want, _, _ := s.recovered(t, s.write(t, short))
 	for step, finish := range map[string]func(path string) error{
 		"while copying": func(path string) error {
-			return os.Rename(filepath.Join(path+rescueSuffix, rescuedName), filepath.Join(path+rescueSuffix, "new"))
+			return os.Rename(filepath.Join(path+formats.RescueSuffix, rescuedName), filepath.Join(path+formats.RescueSuffix, "new"))
 		},
 		"after copying":        func(string) error { return nil },
 		"after moving the log": func(path string) error { return os.Rename(path+"-wal", path+".damaged-wal") },

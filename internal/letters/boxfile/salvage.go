@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 )
 
@@ -42,7 +43,7 @@ COMMIT; PRAGMA journal_mode = `
 
 // salvage creates the file for finishRescue. It only reads the box.
 func salvage(path string) error {
-	dir := path + rescueSuffix
+	dir := path + formats.RescueSuffix
 	fresh := filepath.Join(dir, "new")
 	if err := disk.Mkdir(disk.OS, dir, 0o700); err != nil {
 		return err

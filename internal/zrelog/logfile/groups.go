@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -106,7 +107,7 @@ func awaitSpool(ctx context.Context, db string) (*Spool, error) {
 	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
 	defer cancel()
 	for {
-		s, err := openSpool(db + spoolSuffix)
+		s, err := openSpool(db + formats.SpoolSuffix)
 		if !errors.Is(err, disk.ErrInUse) || clock.Sleep(ctx, replayRetry) != nil {
 			return s, err
 		}
@@ -126,11 +127,11 @@ func recoverSpool(ctx context.Context, db string) error {
 	if err != nil {
 		return err
 	}
-	info, _ := os.Lstat(path + spoolSuffix)
+	info, _ := os.Lstat(path + formats.SpoolSuffix)
 	if info == nil || info.Size() == 0 {
 		return nil
 	}
-	s, err := openSpool(path + spoolSuffix)
+	s, err := openSpool(path + formats.SpoolSuffix)
 	switch {
 	case errors.Is(err, disk.ErrInUse):
 		if isCollecting := disk.IsLocked(path); isCollecting {

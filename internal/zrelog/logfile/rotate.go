@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
@@ -19,16 +20,11 @@ import (
 // Windows cannot rename an open file, so "log rotate" creates a request file next to the log. The
 // collector keeps the log closed while that file exists, and then reopens it.
 const (
-	// requestSuffix is appended to the log's path to name the request file.
-	requestSuffix = "-rotate"
 	// rotateTimeout is how long Rotate waits for other programs to close the log.
 	rotateTimeout = 20 * time.Second
 	// rotateRetry is how often the files are checked during a rotation.
 	rotateRetry = 100 * time.Millisecond
 )
-
-// TokenSuffix is appended to the log's path to name the file with the token of its collector's page.
-const TokenSuffix = "-page.token"
 
 var errLogOpen = errors.New("another program has the log open")
 
@@ -49,7 +45,7 @@ func Rotate(ctx context.Context, db, to string, log *slog.Logger) (err error) {
 	}
 	requestFlush(ctx, db)
 	_ = recoverSpool(ctx, db) // Otherwise its lines go to the next log.
-	request := db + requestSuffix
+	request := db + formats.RotateSuffix
 	if err := os.WriteFile(request, nil, 0o600); err != nil {
 		return disk.Explain(request, err)
 	}
@@ -93,7 +89,7 @@ func checkNewName(db, to string) error {
 	if err != nil {
 		return err
 	}
-	for _, suffix := range []string{requestSuffix, spoolSuffix, TokenSuffix, "-wal", "-shm", "-journal", ".lock"} {
+	for _, suffix := range []string{formats.RotateSuffix, formats.SpoolSuffix, formats.TokenSuffix, "-wal", "-shm", "-journal", ".lock"} {
 		if strings.EqualFold(whole, db+suffix) {
 			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
 		}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
@@ -22,7 +23,7 @@ func TestRotateLeavesAnOpenLogAlone(t *testing.T) {
 	if err := Rotate(canceled, "mesh.db", "old.db", slog.New(slog.DiscardHandler)); !errors.Is(err, errLogOpen) {
 		t.Errorf("got %v, want %v", err, errLogOpen)
 	}
-	if _, err := os.Stat("mesh.db" + requestSuffix); err == nil {
+	if _, err := os.Stat("mesh.db" + formats.RotateSuffix); err == nil {
 		t.Error("the request was left behind")
 	}
 	s.Close()

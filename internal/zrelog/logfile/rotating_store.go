@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -62,7 +63,7 @@ func (s *rotatingStore) requested() time.Time {
 	if err != nil {
 		return time.Time{}
 	}
-	info, err := os.Stat(path + requestSuffix)
+	info, err := os.Stat(path + formats.RotateSuffix)
 	if err != nil {
 		return time.Time{}
 	}
@@ -124,7 +125,7 @@ func (s *rotatingStore) awaitRotation(ctx context.Context) {
 		select {
 		case <-retry.C:
 		case <-timeout.C:
-			s.log.Warn("zyre log rotate did not finish; resuming collection", "request", s.path+requestSuffix)
+			s.log.Warn("zyre log rotate did not finish; resuming collection", "request", s.path+formats.RotateSuffix)
 			return
 		case <-ctx.Done():
 			return

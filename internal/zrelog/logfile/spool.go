@@ -13,17 +13,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 )
 
 const (
-	// spoolSuffix is appended to the log's path to name its spool.
-	spoolSuffix = "-spool"
 	// spoolHeader begins a spool that is not empty. An appendfile frame follows for each record, with its time of
 	// arrival in eight bytes, and its RECORD, whose flags include the collector's choice of Record.Filing.
-	spoolHeader = "zyre log spool 1\n"
+	spoolHeader = formats.SpoolMagic + "1\n"
 	// receivedSize is the size of that time.
 	receivedSize = 8
 	// maxSpool limits the bytes that are read from a spool. A collector's whole queue is smaller.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -63,7 +64,7 @@ func (m *memoryLog) String() string {
 // crashWith leaves a spool with these lines beside a log, and returns the log's path.
 func crashWith(t *testing.T, lines ...uint64) string {
 	db := filepath.Join(t.TempDir(), "mesh.db")
-	s := check.Must(openSpool(db + spoolSuffix))
+	s := check.Must(openSpool(db + formats.SpoolSuffix))
 	for _, seq := range lines {
 		check.NoError(t, s.add([]zrelog.Record{line(seq)}))
 	}
@@ -105,10 +106,10 @@ func TestWhatACollectorMakesOfASpool(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := crashWith(t, 3, 4)
-			content := string(check.Must(os.ReadFile(db + spoolSuffix)))
+			content := string(check.Must(os.ReadFile(db + formats.SpoolSuffix)))
 			if tt.damage != nil {
 				content = tt.damage(content)
-				check.NoError(t, os.WriteFile(db+spoolSuffix, []byte(content), 0o600))
+				check.NoError(t, os.WriteFile(db+formats.SpoolSuffix, []byte(content), 0o600))
 			}
 			log := &memoryLog{records: []zrelog.Record{line(tt.stored)}, err: tt.full}
 			isUsed, warnings := restart(t, log, db, tt.isSynced)
@@ -116,9 +117,9 @@ func TestWhatACollectorMakesOfASpool(t *testing.T) {
 			check.Equal(t, "added lines", log.String(), tt.want)
 			check.Equal(t, "lines are grouped", isUsed, !tt.isKept && !tt.isSynced)
 			check.Equal(t, "a warning", warnings != "", tt.isKept)
-			left, _ := os.ReadFile(db + spoolSuffix)
+			left, _ := os.ReadFile(db + formats.SpoolSuffix)
 			check.Equal(t, "the spool is unchanged", string(left) == content, tt.isKept)
-			check.Equal(t, "the spool exists", disk.Exists(db+spoolSuffix), tt.isKept)
+			check.Equal(t, "the spool exists", disk.Exists(db+formats.SpoolSuffix), tt.isKept)
 			for i := range log.records {
 				check.Equal(t, "time from the event to its arrival", log.records[i].Received-log.records[i].Time, 5)
 			}
@@ -132,7 +133,7 @@ func TestASpoolPreservesTheFilingOfItsLines(t *testing.T) {
 	lines[1].Filing = zrelog.FileByTime
 	lines[2].Filing = zrelog.FileByArrival
 	lines[2].Replayed = true
-	s := check.Must(openSpool(db + spoolSuffix))
+	s := check.Must(openSpool(db + formats.SpoolSuffix))
 	check.NoError(t, s.add(lines))
 	s.Release()
 	var log memoryLog
@@ -157,7 +158,7 @@ func TestAnotherFileIsNeverUsedAsTheSpool(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			db := crashWith(t)
 			check.NoError(t, os.WriteFile(db+".other", []byte{0, 1}, 0o600))
-			if err := plant(db+".other", db+spoolSuffix); err != nil || runtime.GOOS == "windows" {
+			if err := plant(db+".other", db+formats.SpoolSuffix); err != nil || runtime.GOOS == "windows" {
 				t.Skip("needs links, owners and root: ", err)
 			}
 			isUsed, _ := restart(t, new(memoryLog), db, false)
@@ -171,12 +172,12 @@ func TestASpoolHasTheModeOfItsLog(t *testing.T) {
 	db := crashWith(t)
 	check.NoError(t, errors.Join(os.WriteFile(db, nil, 0o600), os.Chmod(db, 0o640)))
 	defer check.Must(claimSpool(t.Context(), db, new(memoryLog))).Release()
-	check.Equal(t, "mode", check.Must(os.Stat(db+spoolSuffix)).Mode(), check.Must(os.Stat(db)).Mode())
+	check.Equal(t, "mode", check.Must(os.Stat(db+formats.SpoolSuffix)).Mode(), check.Must(os.Stat(db)).Mode())
 }
 
 func TestOnlyTheNextRecordsOfARunAreSpooled(t *testing.T) {
 	log := &memoryLog{records: []zrelog.Record{line(1)}}
-	sink := groupingSink{log, check.Must(openSpool(crashWith(t) + spoolSuffix)), lastRecords{}}
+	sink := groupingSink{log, check.Must(openSpool(crashWith(t) + formats.SpoolSuffix)), lastRecords{}}
 	defer sink.spool.Release()
 	check.NoError(t, sink.SpoolDelayed([]zrelog.Record{line(2), line(3)}))
 	check.Equal(t, "a GAP record", sink.SpoolDelayed([]zrelog.Record{line(0)}), errNotNext)
@@ -187,7 +188,7 @@ func TestOnlyTheNextRecordsOfARunAreSpooled(t *testing.T) {
 
 func TestOnlyACommitClearsTheSpool(t *testing.T) {
 	db, log := crashWith(t), new(memoryLog)
-	sink := groupingSink{log, check.Must(openSpool(db + spoolSuffix)), lastRecords{}}
+	sink := groupingSink{log, check.Must(openSpool(db + formats.SpoolSuffix)), lastRecords{}}
 	defer sink.spool.Release()
 	for seq, failure := range []error{nil, nil, errors.New("full")} {
 		records := []zrelog.Record{line(uint64(seq + 1))}
@@ -219,12 +220,12 @@ func TestCommandsCompleteTheLogOfAKilledCollector(t *testing.T) {
 			check.NoError(t, Rotate(t.Context(), db, db+".old", slog.New(slog.DiscardHandler)))
 			db += ".old"
 		case "running":
-			running = []*disk.Locked{check.Must(disk.LockBeside(db)), check.Must(openSpool(db + spoolSuffix)).file}
+			running = []*disk.Locked{check.Must(disk.LockBeside(db)), check.Must(openSpool(db + formats.SpoolSuffix)).file}
 		case "another reader":
-			other := check.Must(openSpool(db + spoolSuffix))
+			other := check.Must(openSpool(db + formats.SpoolSuffix))
 			time.AfterFunc(5*replayRetry, func() { other.file.Close() })
 		case "a later version":
-			check.NoError(t, os.WriteFile(db+spoolSuffix, []byte("zyre log spool 2\n"), 0o600))
+			check.NoError(t, os.WriteFile(db+formats.SpoolSuffix, []byte("zyre log spool 2\n"), 0o600))
 		}
 		records, warnings := count(db)
 		for _, file := range running {

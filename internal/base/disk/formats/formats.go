@@ -34,7 +34,7 @@ func All() []Format {
 			"\x37\x7f\x06\x82", "\x37\x7f\x06\x83", // -wal, in both byte orders
 			"\x18\xe2\x2d\x00", "\x00\x2d\xe2\x18", // -shm
 			"\xd9\xd5\x05\xf9\x20\xa1\x63\xd7", // -journal
-			"zyre log spool ",
+			SpoolMagic,
 		}},
 		{Kind: "a shared map", Magics: []string{MapMagic}},
 		{Kind: "a fleet record", Magics: []string{`{"id":"` + FleetMagic}},

@@ -9,6 +9,7 @@ const (
 	RosterMagic    = "zyre-roster"
 	AddressesMagic = "zyre-addresses "
 	JournalMagic   = "filemq dirstore "
+	SpoolMagic     = "zyre log spool "
 	PlanMagic      = "zyre-plan"
 	FleetMagic     = "#zyre-inventory-" // the ID of the first row
 	TraceMagic     = "zyre history"     // the field "format" of the header
@@ -58,7 +59,10 @@ const (
 	RolloutLocks   = "rollout-locks" // next to the ledger, with a lock file for each roll-out with batches
 	WriteLogSuffix = ".writes-1"
 	TokenSuffix    = "-page.token" // of a log's page
+	SpoolSuffix    = "-spool"      // of the records whose commit a collector is delaying
+	RotateSuffix   = "-rotate"     // of a request to rotate a log
+	RescueSuffix   = ".recovering" // of the directory in which a damaged letter box is rebuilt
 )
 
 // SideSuffixes turn the name of a log, box, map or voter's file into those of the files that its program trusts.
-var SideSuffixes = []string{"-wal", "-shm", "-journal", "-spool", "-rotate", ".id", ".new", ".recovering"}
+var SideSuffixes = []string{"-wal", "-shm", "-journal", SpoolSuffix, RotateSuffix, ".id", ".new", RescueSuffix}

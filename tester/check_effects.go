@@ -22,7 +22,6 @@ type checker struct {
 	own     []string    // our groups, sorted
 	status  byte
 	stopped bool
-	hellos  int
 
 	beaconAt  mono.Time
 	disturbed bool // the process did not run when it should have
@@ -402,7 +401,6 @@ func (w *checker) send(s *node.Send) error {
 
 func (w *checker) hello(s *node.Send, v *sentState) error {
 	w.checkResume(s.Msg.Hello, w.h.links[s.Link])
-	w.hellos++
 	w.h.report.Hellos++
 	w.h.greets[w.h.links[s.Link].conn.to.n]++
 	w.timeouts.greeted(w.mailboxPeer(w.h.links[s.Link]), w.awakeTime())

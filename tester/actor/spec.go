@@ -3,6 +3,7 @@ package actor
 import (
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
@@ -79,4 +80,13 @@ func (s *Spec) config() (zyre.Config, error) {
 		Interval: s.Interval, Evasive: s.Evasive, Expired: s.Expired, Listen: s.Listen, Peers: s.Peers,
 		Logger: slog.New(slog.DiscardHandler), // faults are intended, and the history records their effects
 	}, nil
+}
+
+// RandomID returns a node ID from rng. It is never zero.
+func RandomID(rng *rand.Rand) (id zre.ID) {
+	for i := range id {
+		id[i] = byte(rng.Uint32())
+	}
+	id[0] |= 1
+	return id
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/tester/netlab"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -79,7 +78,7 @@ func (s *testbed) launchAll(ctx context.Context, hosts ...*host) error {
 // relaunch restarts the node of a host: with a new ID, or with the same ID and port.
 func (s *testbed) relaunch(ctx context.Context, h *host, as bool) error {
 	if as {
-		h.spec.ID = s.newID().String()
+		h.spec.ID = actor.RandomID(s.rng).String()
 		h.spec.Life = 0
 	}
 	h.ids[h.spec.ID] = true
@@ -97,14 +96,6 @@ func (s *testbed) relaunch(ctx context.Context, h *host, as bool) error {
 		h.spec.Listen = place.Endpoints[0][strings.LastIndexByte(place.Endpoints[0], ':'):]
 	}
 	return nil
-}
-
-func (s *testbed) newID() (id zre.ID) {
-	for i := range id {
-		id[i] = byte(s.rng.Uint32())
-	}
-	id[0] |= 1 // never zero
-	return id
 }
 
 // sameHost reports whether a node of the host had that ID.

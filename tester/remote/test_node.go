@@ -75,11 +75,8 @@ func (c *controller) newNode(h *agentHandle, n *plan.Nodes, k int) *testNode {
 	return p
 }
 
-func (c *controller) newID() (id zre.ID) {
-	for i := range id {
-		id[i] = byte(c.rng.Uint32())
-	}
-	id[0] |= 1 // never zero
+func (c *controller) newID() zre.ID {
+	id := actor.RandomID(c.rng)
 	c.participants.add(id)
 	return id
 }

@@ -34,7 +34,7 @@ type nodeHost struct {
 
 // startHosts gives every slot a home. A fifth of the nodes get a process each, and the
 // others share as few as their sockets permit.
-func (s *swarm) startHosts(context.Context) error {
+func (s *swarm) startHosts() error {
 	killableCount := 0
 	if s.cfg.Process != nil {
 		killableCount = min(max(1, s.cfg.Nodes/5), maxKillable)

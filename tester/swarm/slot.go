@@ -55,7 +55,7 @@ func (s *swarm) start(ctx context.Context, sl *slot) error {
 		sl.home = home
 	}
 	if sl.life == 0 || s.rng.IntN(2) == 0 {
-		sl.id = s.newID()
+		sl.id = actor.RandomID(s.rng)
 		sl.life = 0
 	}
 	sl.life++
@@ -90,14 +90,6 @@ func (s *swarm) start(ctx context.Context, sl *slot) error {
 		sl.listen = place.Endpoints[0][strings.LastIndexByte(place.Endpoints[0], ':'):]
 	}
 	return nil
-}
-
-func (s *swarm) newID() (id zre.ID) {
-	for i := range id {
-		id[i] = byte(s.rng.Uint32())
-	}
-	id[0] |= 1 // never zero
-	return id
 }
 
 func (s *swarm) ask(ctx context.Context, sl *slot, ask actor.Ask) error {

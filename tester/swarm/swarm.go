@@ -72,7 +72,7 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
 		ledger: ledger.New(ledger.Config{Trace: cfg.Trace, Violated: cfg.Violated}),
 	}
-	err := s.startHosts(ctx)
+	err := s.startHosts()
 	if err == nil {
 		err = s.run(ctx)
 	}

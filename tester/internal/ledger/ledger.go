@@ -154,13 +154,6 @@ func (l *Ledger) mark(r history.Record) {
 	s.End()
 }
 
-// Called returns a node's name and the prefix of its ID.
-func (l *Ledger) Called(id zre.ID) string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.nodeName(id)
-}
-
 // Moment returns the numbers of running nodes, connected pairs, and messages sent so far.
 func (l *Ledger) Moment() tally.Moment {
 	l.mu.Lock()

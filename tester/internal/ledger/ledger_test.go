@@ -55,7 +55,7 @@ func TestAHistoryOfTwoHomes(t *testing.T) {
 	b.emit(1*time.Millisecond, history.Record{Kind: history.Whisper, Node: bob, Peer: alice, N: 4, Seq: 4, From: 1})
 	a.Time(int64(a.at + time.Hour))
 	a.End() // without a goodbye: alice has crashed
-	if got := l.Called(bob); got != "bob (B0000000)" {
+	if got := l.nodeName(bob); got != "bob (B0000000)" {
 		t.Errorf("bob is called %q", got)
 	}
 	b.emit(time.Millisecond, history.Record{Kind: history.Closed, Node: bob})

@@ -77,13 +77,6 @@ func (s *Source[T]) End() {
 	s.m.flush()
 }
 
-// Held returns the number of items that wait for slower sources.
-func (m *Merger[T]) Held() int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.held
-}
-
 // flush passes on all items that need not wait. The caller must hold mu.
 func (m *Merger[T]) flush() {
 	for m.held > 0 {

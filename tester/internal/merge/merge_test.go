@@ -96,3 +96,10 @@ func TestManySourcesComeOutInOrder(t *testing.T) {
 		t.Error(fmt.Errorf("%d are held back", m.Held()))
 	}
 }
+
+// Held returns the number of items that wait for slower sources.
+func (m *Merger[T]) Held() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.held
+}

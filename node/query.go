@@ -27,9 +27,6 @@ type PeerInfo struct {
 	Leaf        bool   // it has announced Config.Leaf
 }
 
-// ID returns this node's ID.
-func (e *Engine) ID() zre.ID { return e.cfg.ID }
-
 // Name returns this node's name.
 func (e *Engine) Name() string { return e.cfg.Name }
 

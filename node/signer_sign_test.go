@@ -18,7 +18,7 @@ func TestSignPreambleUsesTheTokenOfOurHello(t *testing.T) {
 		if !s.e.SignPreamble(zre.ID{0xA0}, m) {
 			t.Fatal("the preamble is not signed")
 		}
-		if m.From != s.e.ID() {
+		if m.From != s.e.cfg.ID {
 			t.Errorf("the sender is %s, want this node", m.From)
 		}
 		if m.Counter <= last {

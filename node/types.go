@@ -11,9 +11,6 @@ import (
 // Sub(Time) time.Duration, and its values can be compared with the usual operators.
 type Time = mono.Time
 
-// Never is later than any other Time. As a deadline, it means that there is none.
-const Never = mono.Never
-
 // Wire is the ZMTP encoding of one or more messages: the bytes of the field Inline, followed by those of
 // Body. Msgs is the number of messages, and Bytes is the size of their frames without framing.
 type Wire = backlog.Wire

@@ -361,7 +361,7 @@ func deniesRun(err error) bool {
 
 // instanceExited records that no answer will come. Whether the call may have run is decided at the
 // next Pull, because it may never have been sent.
-func (e *Engine) instanceExited(_ mono.Time, c *Call) {
+func (e *Engine) instanceExited(c *Call) {
 	if c.parent != nil {
 		c.parent.inDoubt = true
 		e.dropEarlier(c)

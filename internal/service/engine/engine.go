@@ -106,9 +106,6 @@ type Engine struct {
 	waitingBytes fairshare.Ledger // size of the queued requests
 	keptKeys     fairshare.Ledger // number of runs in kept
 	keptBytes    fairshare.Ledger // size of their results
-
-	// Dropped counts messages that could not be read or belong to no call.
-	Dropped uint64
 }
 
 // peer is another node, or this one, as caller and as instance.
@@ -192,21 +189,7 @@ func (e *Engine) Configure(limits Limits, patient bool) {
 	e.cfg.Patient = patient
 }
 
-// Effects returns the actions accumulated since its last call.
-func (e *Engine) Effects() Effects {
-	fx := e.fx
-	e.fx = Effects{}
-	return fx
-}
-
-// Reuse reclaims the memory of effects that have been performed. The engine must not have been
-// called since Effects returned them.
-func (e *Engine) Reuse(fx Effects) {
-	e.fx = fx
-	e.fx.Reset()
-}
-
-// Pending returns the accumulated actions without copying them, as an alternative to Effects. The driver
+// Pending returns the accumulated actions without copying them. The driver
 // must perform and reset them before it calls the engine again.
 func (e *Engine) Pending() *Effects { return &e.fx }
 
@@ -260,7 +243,7 @@ func (e *Engine) peer(id zre.ID) *peer {
 }
 
 // Exited cleans up all calls and state that involve a peer.
-func (e *Engine) Exited(now mono.Time, id zre.ID) {
+func (e *Engine) Exited(id zre.ID) {
 	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
 		e.Left(id, s.name)
 	}
@@ -273,7 +256,7 @@ func (e *Engine) Exited(now mono.Time, id zre.ID) {
 		e.callerExited(a)
 	}
 	for _, c := range sorted(p.calls, func(c *Call) uint64 { return c.number }) {
-		e.instanceExited(now, c)
+		e.instanceExited(c)
 	}
 	delete(e.peers, id)
 	e.lastPeer = nil
@@ -289,13 +272,12 @@ func sorted[K comparable, T any, O cmp.Ordered](m map[K]T, by func(T) O) []T {
 	return all
 }
 
-// Receive handles a whisper that begins with Magic.
+// Receive handles a whisper that begins with Magic. It ignores one that is malformed or belongs to no call.
 func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	e.now = now
 	m, err := wire.Parse(Magic, data)
 	id := m.ID()
 	if err != nil || len(id) > maxID {
-		e.Dropped++
 		return
 	}
 	switch verb := string(m.Verb); verb {
@@ -308,11 +290,7 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	case "PART", "DONE", "FAIL", "BUSY":
 		if c := e.callAt(from, id); c != nil {
 			e.answered(now, c, verb, &m, len(data))
-			return
 		}
-		e.Dropped++
-	default:
-		e.Dropped++
 	}
 }
 

@@ -31,6 +31,6 @@ func (e *Engine) interrupted(a *Call, f *Failure) {
 	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.
 		c.busy = append(c.busy, a.instance.id)
 	}
-	e.instanceExited(e.now, a)
+	e.instanceExited(a)
 	a.id = e.newID() // The peer is still connected, and its late PARTs must not match a later attempt.
 }

@@ -101,7 +101,7 @@ func (e *Engine) dropDeniedInstance(c *Call) bool {
 		return false
 	}
 	e.reply(c.peer.id, "STOP", "", c.id)
-	e.instanceExited(0, c)
+	e.instanceExited(c)
 	if !c.req.Idempotent {
 		e.end(c, fmt.Errorf("%w; the rules have changed: %s", ErrInDoubt, f.Text))
 	}

@@ -75,7 +75,7 @@ func (s *script) presence(verb string, a *enginetest.Line) bool {
 	case "leaves":
 		s.e.Left(a.Node(), a.Word())
 	case "exits":
-		s.e.Exited(s.now, a.Node())
+		s.e.Exited(a.Node())
 	case "silent", "recovers":
 		s.e.SetSilent(a.Node(), verb == "silent")
 	case "stops":
@@ -321,4 +321,11 @@ func (e *Engine) isIdle() bool {
 		}
 	}
 	return e.waitingBytes.Total() == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
+}
+
+// Effects returns the actions accumulated since its last call.
+func (e *Engine) Effects() Effects {
+	fx := e.fx
+	e.fx = Effects{}
+	return fx
 }

@@ -63,9 +63,6 @@ func (s *Schedule) Left(now mono.Time, id zre.ID) {
 	}
 }
 
-// Members returns the number of other members.
-func (s *Schedule) Members() int { return len(s.members) }
-
 // Ask returns a member to ask now, if there is one. In that case, the caller must call Done.
 func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	if s.asking {

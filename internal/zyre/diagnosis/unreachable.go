@@ -22,9 +22,6 @@ const (
 	LocalNetwork = "local-network"
 )
 
-// UnreachableCodes lists all of these codes.
-var UnreachableCodes = []string{Blocked, Refused, DialFailed, Unanswered, PeerNAT, OwnNAT, Isolation, VPNRoute, NoCarrier, LimitReached, LocalNetwork}
-
 // SuggestedPorts is the range that advice proposes for nodes that have no fixed inbox port.
 const SuggestedPorts = "41000-41010"
 

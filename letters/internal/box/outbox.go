@@ -239,11 +239,6 @@ func (o *Outbox) Next() mono.Time {
 	return mono.Never
 }
 
-// Freed reports whether a finished letter has freed capacity that another one is waiting for.
-func (o *Outbox) Freed() bool {
-	return slices.ContainsFunc(o.freed, func(r route) bool { return o.parked[r] != nil })
-}
-
 // hasRoom reports whether a route has capacity for another letter.
 func (o *Outbox) hasRoom(r route) bool {
 	switch {

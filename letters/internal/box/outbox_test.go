@@ -2,6 +2,7 @@ package box
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -196,4 +197,9 @@ func TestALetterGoesToTheLatestPeerThatMayHaveHandledIt(t *testing.T) {
 	o := printOutbox(1, ann, bob)
 	post(o, 0, Letter{Seq: 1, Doubts: []zre.ID{ann, bob, cat}})
 	wantReady(t, o, 0, "[1:bob]")
+}
+
+// Freed reports whether a finished letter has freed capacity that another one is waiting for.
+func (o *Outbox) Freed() bool {
+	return slices.ContainsFunc(o.freed, func(r route) bool { return o.parked[r] != nil })
 }

@@ -52,7 +52,6 @@ const (
 	Corrupt     = 11 // some pages cannot be read
 	Full        = 13
 	CannotOpen  = 14
-	Constraint  = 19
 	NotDatabase = 26
 )
 

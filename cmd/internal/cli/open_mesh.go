@@ -53,8 +53,11 @@ func (f *MeshFlags) RefuseOpenMesh(risk string) error {
 	return nil
 }
 
-// HasInsecureFlag reports whether --insecure is on the command line. It ignores ZYRE_INSECURE.
-func (f *MeshFlags) HasInsecureFlag() bool { return f.security.insecure && f.flags.Changed("insecure") }
+// HasInsecureFlag reports whether --insecure is on the command line, and not because an empty flag needs it. It
+// ignores ZYRE_INSECURE.
+func (f *MeshFlags) HasInsecureFlag() bool {
+	return f.security.insecure && f.flags.Changed("insecure") && refuseEmptyAdmission(f.flags) == nil
+}
 
 // whyOpen returns why the flags admit any node, or "" if they do not. It reads none of their files, because a
 // pipe can be read only once.

@@ -146,3 +146,9 @@ func TestAnEmptyFlagDoesNotOpenAServer(t *testing.T) {
 		check.NoError(t, meshFlags(t, line).RefuseOpenServer(OpenServer{Address: "127.0.0.1:4222"}))
 	}
 }
+
+func TestTheFlagThatExcusesAnEmptyOneGivesUpNothingElse(t *testing.T) {
+	for line, want := range map[string]bool{"--insecure": true, "--insecure --roster=": false} {
+		check.Equal(t, line, meshFlags(t, line).HasInsecureFlag(), want)
+	}
+}

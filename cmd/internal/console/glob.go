@@ -14,8 +14,8 @@ func CheckGlobSyntax(flag, glob string) error {
 		{`^:?!|^\+ `, `a pattern cannot be negated: list only what it should match; for a name that begins like this, write '\` + glob + "'"},
 		{`^- `, "this is a rule of rsync: write '" + strings.TrimPrefix(glob, "- ") + "'"},
 		{`^\^|\$$|\.[*+]\\\.|\(.*\|.*\)|\\d\b`, `this is a regular expression: write a glob, such as '*.log' or '*.{log,tmp}', and ^ or $ in a name as \^ or \$`},
-		{`[,;|\n]|^\*\..* \*\.`, "this is a list: write --" + flag + " '" + strings.Join(items, "' --"+flag+" '") +
-			"', or put a backslash before a separator that is part of a name"},
+		{`[,;|\n]|^\*\..* \*\.`, "for a list, write --" + flag + " '" + strings.Join(items, "' --"+flag+" '") +
+			"'; for one name, write '" + regexp.MustCompile(`[,;| ]`).ReplaceAllString(glob, `\$0`) + "'"},
 		{`\\[[:alnum:]]|^\.\\|\w\\\*`, "a backslash does not separate directories: write '" + strings.ReplaceAll(glob, `\`, "/") + "'"},
 		{`^['"].*['"]$|^\s|\s$`, "it is inside quotes or whitespace: write '" + strings.Trim(glob, "'\" \t\r") + "'"},
 	} {

@@ -7,6 +7,7 @@ import (
 
 func TestAGlobForAnotherToolIsRefusedWithItsSpelling(t *testing.T) {
 	for glob, want := range map[string]string{
+		"*,v":          `write '*\,v'`,
 		"!keep":        `'\!keep'`,
 		"+ keep":       "cannot be negated",
 		"- *.log":      "write '*.log'",

@@ -44,6 +44,14 @@ func TestAVoterCreatesItsStateBeforeItsID(t *testing.T) {
 	check.Equal(t, "both files exist", exists(file) && exists(file+".id"), true)
 }
 
+func TestAVoterWithItsOwnIDFileKeepsItsState(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "job.lease")
+	v := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "lease", "vote", "job", "--file", file, "--id-file", file+".other")...)
+	v.Want("--voter")
+	check.Equal(t, "exit code", v.Interrupt(), cli.ExitOK)
+	check.Equal(t, "the state exists", exists(file), true)
+}
+
 func TestAFailedFirstStartDoesNotCountAsALostState(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "job.lease")
 	args := clitest.OnLoopback(clitest.Port(t), "lease", "vote", "job", "--file", file)

@@ -76,11 +76,8 @@ func (s *subscriber) check() error {
 		if err := topic.CheckFilter(filter); err != nil {
 			return &console.UsageError{Err: err}
 		}
-		if err := console.CheckFilterSyntax(filter); err != nil {
-			return err
-		}
 	}
-	return nil
+	return console.UnescapeFilters(s.filters)
 }
 
 func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Printer) error {

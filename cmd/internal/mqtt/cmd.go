@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -87,10 +86,8 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	for _, filter := range slices.Concat(c.cfg.Export, c.cfg.Import, c.cfg.ImportRetained) {
-		if err := console.CheckFilterSyntax(filter); err != nil {
-			return err
-		}
+	if err := cmp.Or(console.UnescapeFilters(c.cfg.Export), console.UnescapeFilters(c.cfg.Import), console.UnescapeFilters(c.cfg.ImportRetained)); err != nil {
+		return err
 	}
 	c.cfg.Started = time.Now().UnixNano()
 	c.flags.ExtraHeaders = map[string]string{Header: c.cfg.Header()}

@@ -178,10 +178,10 @@ func TestAMapWriteMustReachAFileOrAnotherReplica(t *testing.T) {
 	}
 }
 
-func TestSubscribeRefusesForeignWildcards(t *testing.T) {
+func TestSubscribeWarnsAboutForeignWildcards(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, _ *client) {
-		ann.ask("subscribe", `"filter":"home/>"`, "are not wildcards")
-		ann.ask("subscribe", `"filter":"home/a->b"`, `"result":{}`)
+		ann.ask("subscribe", `"filter":"home/>"`, `"result":{}`)
+		ann.wantWarning("are not wildcards")
 	})
 }
 

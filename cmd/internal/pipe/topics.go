@@ -2,7 +2,6 @@ package pipe
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"io"
 
@@ -79,8 +78,11 @@ type filterParams struct {
 // subscribe adds a filter. Adding it again has no effect.
 func (s *session) subscribe(p filterParams) (task, error) {
 	return task{lane: meshLane, run: func(context.Context) (any, error) {
+		if console.UnescapeFilters([]string{p.Filter}) != nil { // As in the library, a program's filter is taken literally.
+			warn(s.stderr, "* and > in %q are not wildcards: use + and # instead", p.Filter)
+		}
 		return emptyResult{}, s.addFilter(p.Filter)
-	}}, invalidParams(cmp.Or(topic.CheckFilter(p.Filter), console.CheckFilterSyntax(p.Filter)))
+	}}, invalidParams(topic.CheckFilter(p.Filter))
 }
 
 func (s *session) addFilter(filter string) error {

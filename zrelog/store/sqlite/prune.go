@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -18,10 +19,16 @@ const vacuumPages = 1000
 // For Retention.Bytes, it removes records in proportion to the excess size, so after one call the file may still be
 // too large, or somewhat smaller than necessary.
 //
-// It upgrades a log of version 3 first. While the upgrade that Open has started is shrinking the log, it removes nothing.
+// It upgrades a log of version 3 first. While the upgrade that Open has started is shrinking the log, it removes nothing
+// by size, and waits before it removes records by age.
 func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, err error) {
-	if s.isUpgrading.Load() {
-		return 0, nil
+	for s.isUpgrading.Load() {
+		if r.Keep == 0 && r.Before.IsZero() {
+			return 0, nil
+		}
+		if err := clock.Sleep(ctx, upgradePause); err != nil {
+			return 0, err
+		}
 	}
 	if err := s.finishUpgrade(ctx); err != nil {
 		return 0, err

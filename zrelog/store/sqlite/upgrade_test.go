@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"modernc.org/sqlite"
 
@@ -111,6 +112,13 @@ func TestNothingIsPrunedBySizeWhenAnUpgradeStarts(t *testing.T) {
 	s := check.Must(Open(t.Context(), path, Options{Logger: slog.New(slog.DiscardHandler)}))
 	defer s.Close()
 	check.Equal(t, "removed", check.Must(s.Prune(t.Context(), limit)), 0)
+}
+
+func TestPruningByAgeWaitsForTheUpgrade(t *testing.T) {
+	t.Parallel()
+	s := check.Must(Open(t.Context(), CreateVersion3(t, numbered(0, 3000)), Options{Logger: slog.New(slog.DiscardHandler)}))
+	defer s.Close()
+	check.Equal(t, "removed", check.Must(s.Prune(t.Context(), store.Retention{Before: time.Now().AddDate(100, 0, 0)})), 3000)
 }
 
 func TestAnUpgradeKeepsARowWithDamagedAttributes(t *testing.T) {

@@ -188,7 +188,7 @@ linters:
       - {linters: [forbidigo], path-except: _test\.go, text: time\.Sleep}
       - {linters: [forbidigo], path: '^(cmd/zyre[^/]*|cmd/internal/(cli|clitest|menu)|tester/internal/cmd|internal/ci|docs|examples|interop)/|/play/|_test\.go', text: library|invariant}
       # In a simulation, sleeping is exact and takes no time.
-      - {linters: [forbidigo], path: '^(zyretest|internal/(suite/(lossy|soak)|virtual))/|simulated_test\.go', text: time\.Sleep}
+      - {linters: [forbidigo], path: '^(zyretest|internal/(suite/(lossy|soak)|base/virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
       # These programs execute themselves as a helper process, which must take over before main or TestMain.
       - linters: [gochecknoinits]

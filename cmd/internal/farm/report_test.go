@@ -185,3 +185,9 @@ func TestTheBar(t *testing.T) {
 		}
 	}
 }
+
+// The logs of earlier releases have no digest of the options, and must still count without any.
+func TestOnlyASetupOrAVariableChangesTheTreeOfALog(t *testing.T) {
+	check.Equal(t, "the digest without options", Options{Teardown: "true"}.digest("t1"), "")
+	check.Equal(t, "a setup has a digest", Options{Setup: "true"}.digest("t1") != "", true)
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,7 +13,7 @@ import (
 // newDemo returns the command "demo".
 func newDemo() *cobra.Command {
 	var pace time.Duration
-	var logLevel string
+	var logLevel slog.Level
 	var carolPort int
 	cmd := &cobra.Command{
 		Use:   "demo",
@@ -25,23 +26,16 @@ The demo needs no network and uses a private beacon port, so it does not connect
 to other nodes. It exits when it is done, with exit code 1 if a step failed.`,
 		Example: `  zyre demo
   zyre demo --pace 0s   # do not pause between steps`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if carolPort != 0 {
 				return demo.RunCarol(cmd.Context(), cmd.OutOrStdout(), carolPort)
 			}
-			if err := demo.CheckPace(pace); err != nil {
-				return err
-			}
-			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
-			if err != nil {
-				return err
-			}
+			log := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			return demo.Run(cmd.Context(), cmd.OutOrStdout(), demo.Options{Pace: pace, Logger: log, Command: []string{cmd.Name()}})
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &pace, "pace", demo.DefaultPace, "`time` to pause between steps")
-	cmd.Flags().StringVar(&logLevel, "log-level", "off", "log `level` for standard error: debug, info, warn, error or off")
+	cli.DurationVar(cmd.Flags(), &pace, "pace", demo.DefaultPace, "`time` to pause between steps").Between(0, demo.MaxPace)
+	cli.LogLevelVar(cmd.Flags(), &logLevel, "off")
 	cmd.Flags().IntVar(&carolPort, demo.CarolFlag, 0, "run the child process of the demo on this beacon `port`")
 	cmd.Flags().Lookup(demo.CarolFlag).Hidden = true
 	return cmd

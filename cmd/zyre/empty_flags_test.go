@@ -90,7 +90,7 @@ func TestEveryFlagHasAResultForAnEmptyValue(t *testing.T) {
 }
 
 func TestAnEmptyFlagOverridesItsVariable(t *testing.T) {
-	t.Setenv("ZYRE_CLUSTER", strings.Repeat("too long ", cli.MaxString))
+	t.Setenv("ZYRE_CLUSTER", strings.Repeat("too long ", 255))
 	if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "peers", "--wait=1ms", "--cluster=")...); code != cli.ExitOK {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}

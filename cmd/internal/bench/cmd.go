@@ -1,7 +1,10 @@
 package bench
 
 import (
+	"context"
+	"errors"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +37,6 @@ loopback TCP. "all" runs the whole suite, including the baseline.`,
   zyre bench floor rate 1000000 64
   zyre bench mesh 50 10`,
 		Args: cli.Subcommand("all, sink, flood, echo, rtt, floor, mesh, fan, load, storm or files"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newBenchSink(), newBenchFlood(), newBenchEcho(), newBenchRTT(),
 		newBenchFloor(), newFloorPeer(), newBenchMesh(), newMeshPart(), newBenchFan(),
@@ -43,12 +45,46 @@ loopback TCP. "all" runs the whole suite, including the baseline.`,
 	return cmd
 }
 
-// number parses a positional argument in the range [least, most]. name is the argument's name in
-// the usage line.
-func number(name, s string, least, most int) (int, error) {
-	n, err := strconv.Atoi(s)
-	if err != nil || n < least || n > most {
-		return 0, console.Usagef("%s %q: expected a number from %d to %d", name, s, least, most)
+// An argument is a positional argument: a number from least to most, or any word if to is nil.
+type argument struct {
+	name        string // as in the usage line
+	to          *int
+	least, most int
+}
+
+func countArgument(to *int) argument   { return argument{"COUNT", to, 1, maxCount} }
+func sizeArgument(to *int) argument    { return argument{"SIZE", to, 0, maxSize} }
+func secondsArgument(to *int) argument { return argument{"SECONDS", to, 1, maxSeconds} }
+func portArgument(to *int) argument    { return argument{"PORT", to, 1, cli.MaxPort} }
+
+// arguments checks a command's arguments, and stores the numbers.
+func arguments(all ...argument) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		_, form, _ := strings.Cut(cmd.Use, " ")
+		if err := cli.Wants(len(all), len(all), form)(cmd, args); err != nil {
+			return err
+		}
+		for i, a := range all {
+			if a.to == nil {
+				continue
+			}
+			n, err := strconv.Atoi(args[i])
+			if err != nil || n < a.least || n > a.most {
+				return console.Usagef("%s %q: expected a number from %d to %d", a.name, args[i], a.least, a.most)
+			}
+			*a.to = n
+		}
+		return nil
 	}
-	return n, nil
+}
+
+// printing makes cmd run a benchmark that prints to out, and adds --json.
+func printing(cmd *cobra.Command, run func(ctx context.Context, out *console.Printer) error) *cobra.Command {
+	var asJSON bool
+	cli.JSONVar(cmd.Flags(), &asJSON)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
+		return errors.Join(run(cmd.Context(), out), out.Flush())
+	}
+	return cmd
 }

@@ -2,7 +2,7 @@ package bench
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"os/exec"
 
 	"github.com/spf13/cobra"
@@ -12,7 +12,6 @@ import (
 )
 
 func newBenchAll() *cobra.Command {
-	var asJSON bool
 	var plan SuitePlan
 	cmd := &cobra.Command{
 		Use:   "all",
@@ -38,31 +37,24 @@ that file to --compare. Both runs must be from the same machine.`,
 		Example: `  zyre bench all
   zyre bench all --json > before.json
   zyre bench all --compare before.json`,
-		Args: cli.Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if plan.Rounds < 1 || plan.Scale < 1 {
-				return console.Usagef("--rounds %d --scale %d: both must be at least 1", plan.Rounds, plan.Scale)
-			}
-			if err := cmp.Or(findProgram("against", plan.Against), findProgram("against-curve", plan.AgainstCurve)); err != nil {
-				return err
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			suite, err := NewSuite(plan, out, cmd.ErrOrStderr())
-			if err != nil {
-				return err
-			}
-			return errors.Join(suite.Run(cmd.Context()), out.Flush())
-		},
 	}
 	fs := cmd.Flags()
-	fs.IntVar(&plan.Rounds, "rounds", 5, "run `N` rounds and print the medians")
-	fs.IntVar(&plan.Scale, "scale", 1, "divide the message counts and durations by this `number`, for a quick run")
+	cli.IntVar(fs, &plan.Rounds, "rounds", 5, "run `N` rounds and print the medians").Positive()
+	cli.IntVar(fs, &plan.Scale, "scale", 1, "divide the message counts and durations by this `number`, for a quick run").Positive()
 	cli.PathVar(fs, &plan.Against, "against", "also benchmark this `program` in each round")
 	cli.PathVar(fs, &plan.AgainstCurve, "against-curve", "also benchmark this `program` in each encrypted round")
 	fs.BoolVar(&plan.Encrypted, "encrypted", false, "run only the encryption benchmarks")
 	cli.PathVar(fs, &plan.Compare, "compare", "compare the results with an earlier run saved in this `file`")
-	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
+	return printing(cmd, func(ctx context.Context, out *console.Printer) error {
+		if err := cmp.Or(findProgram("against", plan.Against), findProgram("against-curve", plan.AgainstCurve)); err != nil {
+			return err
+		}
+		suite, err := NewSuite(plan, out, cmd.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+		return suite.Run(ctx)
+	})
 }
 
 // findProgram returns a usage error if a flag is set and does not name a program.

@@ -22,8 +22,8 @@ func TestBenchAllFailsWithABadBaseline(t *testing.T) {
 
 func TestBenchAllRejectsBadOptions(t *testing.T) {
 	for _, c := range [][]string{
-		{"must be at least 1", "--rounds", "0"},
-		{"must be at least 1", "--scale", "-1"},
+		{"must be positive", "--rounds", "0"},
+		{"must be positive", "--scale", "-1"},
 		{"expected the path of a program", "--against", "no-such-program"},
 		{"expected the path of a program", "--against-curve", "no-such-program"},
 	} {

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -11,8 +12,7 @@ import (
 )
 
 func newBenchLoad() *cobra.Command {
-	var asJSON bool
-	var rate int
+	var members, seconds, rate int
 	cmd := &cobra.Command{
 		Use:   "load MEMBERS SECONDS",
 		Short: "Measure latency under load, with slow and dead peers",
@@ -26,30 +26,15 @@ shouts: one never reads its events, and the other's process is suspended. Use
 latency without any shouts, see "zyre bench rtt".`,
 		Example: `  zyre bench load 10 5
   zyre bench load 10 5 --rate 5000`,
-		Args: cli.Wants(2, 2, "MEMBERS SECONDS"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			members, err := number("MEMBERS", args[0], 3, maxNodes)
-			if err != nil {
-				return err
-			}
-			seconds, err := number("SECONDS", args[1], 1, maxSeconds)
-			if err != nil {
-				return err
-			}
-			if rate < 0 || rate > maxShoutRate {
-				return console.Usagef("--rate %d: expected a number from 0 to %d", rate, maxShoutRate)
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			length := time.Duration(seconds) * time.Second
-			return errors.Join(
-				Load(cmd.Context(), out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
-				Load(cmd.Context(), out, cmd.ErrOrStderr(), "beset", members-2, 2, rate, length),
-				out.Flush())
-		},
+		Args: arguments(argument{"MEMBERS", &members, 3, maxNodes}, secondsArgument(&seconds)),
 	}
-	cmd.Flags().IntVar(&rate, "rate", 0, "send `N` shouts per second (default: as fast as possible)")
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
+	cli.IntVar(cmd.Flags(), &rate, "rate", 0, "send `N` shouts per second (default: as fast as possible)").Between(0, maxShoutRate)
+	return printing(cmd, func(ctx context.Context, out *console.Printer) error {
+		length := time.Duration(seconds) * time.Second
+		return errors.Join(
+			Load(ctx, out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
+			Load(ctx, out, cmd.ErrOrStderr(), "beset", members-2, 2, rate, length))
+	})
 }
 
 // maxShoutRate is the largest value of --rate.
@@ -58,27 +43,20 @@ const maxShoutRate = 1_000_000
 // newLoadPeers returns the hidden command that runs group members in a child process. It exits when
 // its standard input is closed.
 func newLoadPeers() *cobra.Command {
+	var nodes, port int
 	return &cobra.Command{
 		Use:    "load-peers healthy|deaf NODES PORT",
 		Short:  "Run a child process of load",
 		Hidden: true,
-		Args:   cli.Wants(3, 3, "healthy|deaf NODES PORT"),
+		Args:   arguments(argument{}, argument{"NODES", &nodes, 1, maxNodes}, portArgument(&port)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			nodes, err := number("NODES", args[1], 1, maxNodes)
-			if err != nil {
-				return err
-			}
-			port, err := number("PORT", args[2], 1, cli.MaxPort)
-			if err != nil {
-				return err
-			}
 			return LoadPeers(cmd.Context(), cmd.InOrStdin(), args[0], nodes, port)
 		},
 	}
 }
 
 func newBenchStorm() *cobra.Command {
-	var asJSON bool
+	var lines, seconds int
 	cmd := &cobra.Command{
 		Use:   "storm LINES SECONDS",
 		Short: "Measure latency while a node logs LINES lines per second",
@@ -89,38 +67,23 @@ collector. The peer and the collector run in child processes. The command prints
 the round-trip latency with and without logging, and how many lines reached the
 collector.`,
 		Example: "  zyre bench storm 100000 20",
-		Args:    cli.Wants(2, 2, "LINES SECONDS"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			lines, err := number("LINES", args[0], 1, maxCount)
-			if err != nil {
-				return err
-			}
-			seconds, err := number("SECONDS", args[1], 1, maxSeconds)
-			if err != nil {
-				return err
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			err = Storm(cmd.Context(), out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
-			return errors.Join(err, out.Flush())
-		},
+		Args:    arguments(argument{"LINES", &lines, 1, maxCount}, secondsArgument(&seconds)),
 	}
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
+	return printing(cmd, func(ctx context.Context, out *console.Printer) error {
+		return Storm(ctx, out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
+	})
 }
 
 // newStormSink returns the hidden command that runs the collector in a child process. When its
 // standard input is closed, it prints its Stats and exits.
 func newStormSink() *cobra.Command {
+	var port int
 	return &cobra.Command{
 		Use:    "storm-sink PORT",
 		Short:  "Run the collector process of storm",
 		Hidden: true,
-		Args:   cli.Wants(1, 1, "PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			port, err := number("PORT", args[0], 1, cli.MaxPort)
-			if err != nil {
-				return err
-			}
+		Args:   arguments(portArgument(&port)),
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			return StormSink(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), port)
 		},
 	}

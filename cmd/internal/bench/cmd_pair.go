@@ -19,6 +19,7 @@ const (
 )
 
 func newBenchSink() *cobra.Command {
+	var count int
 	var flags cli.MeshFlags
 	var withRecv bool
 	cmd := &cobra.Command{
@@ -27,12 +28,8 @@ func newBenchSink() *cobra.Command {
 		Long: `Receive COUNT whispers (direct messages) from "zyre bench flood", and print the
 throughput between the first and the last. Run flood in another terminal.`,
 		Example: "  zyre bench sink 1000000 --interface lo",
-		Args:    cli.Wants(1, 1, "COUNT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			count, err := number("COUNT", args[0], 2, maxCount)
-			if err != nil {
-				return err
-			}
+		Args:    arguments(argument{"COUNT", &count, 2, maxCount}),
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			flags.ExtraHeaders = map[string]string{RoleHeader: "sink"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				return Sink(ctx, node, out, count, withRecv)
@@ -46,7 +43,7 @@ throughput between the first and the last. Run flood in another terminal.`,
 
 func newBenchFlood() *cobra.Command {
 	var flags cli.MeshFlags
-	var batch int
+	var count, size, batch int
 	cmd := &cobra.Command{
 		Use:   "flood COUNT SIZE",
 		Short: "Send whispers to the sink as fast as it accepts them",
@@ -55,15 +52,8 @@ prints the throughput. Start the sink in another terminal; flood waits up to 10
 seconds for it. Messages are sent in batches with Node.WhisperBatch. With
 --batch 1, each is sent with its own call to Node.Whisper.`,
 		Example: "  zyre bench flood 1000000 64 --interface lo",
-		Args:    cli.Wants(2, 2, "COUNT SIZE"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			count, size, err := countAndSize(args)
-			if err != nil {
-				return err
-			}
-			if batch < 1 || batch > maxBatch {
-				return console.Usagef("--batch %d: expected a number from 1 to %d", batch, maxBatch)
-			}
+		Args:    arguments(countArgument(&count), sizeArgument(&size)),
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			flags.ExtraHeaders = map[string]string{RoleHeader: "flood"}
 			progress := cmd.ErrOrStderr()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
@@ -72,16 +62,8 @@ seconds for it. Messages are sent in batches with Node.WhisperBatch. With
 		},
 	}
 	flags.Add(cmd)
-	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "send messages in batches of `N`")
+	cli.IntVar(cmd.Flags(), &batch, "batch", defaultBatch, "send messages in batches of `N`").Between(1, maxBatch)
 	return cmd
-}
-
-func countAndSize(args []string) (count, size int, err error) {
-	if count, err = number("COUNT", args[0], 1, maxCount); err != nil {
-		return 0, 0, err
-	}
-	size, err = number("SIZE", args[1], 0, maxSize)
-	return count, size, err
 }
 
 func newBenchEcho() *cobra.Command {
@@ -93,11 +75,7 @@ func newBenchEcho() *cobra.Command {
 		Long: `Send every whisper (direct message) back to its sender, until interrupted. Run
 "zyre bench rtt" in another terminal to measure the latency.`,
 		Example: "  zyre bench echo --interface lo",
-		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if end < 0 {
-				return console.Usagef("--for %v: must not be negative", end)
-			}
 			flags.ExtraHeaders = map[string]string{RoleHeader: "echo"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				ctx, cancel := lifecycle.WithOptionalTimeout(ctx, end)
@@ -112,6 +90,7 @@ func newBenchEcho() *cobra.Command {
 }
 
 func newBenchRTT() *cobra.Command {
+	var count, size int
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:   "rtt COUNT SIZE",
@@ -121,12 +100,8 @@ waiting for each reply before sending the next. Print the median and the 99th
 percentile of the round-trip latency. Start echo in another terminal; rtt waits
 up to 10 seconds for it.`,
 		Example: "  zyre bench rtt 10000 64 --interface lo",
-		Args:    cli.Wants(2, 2, "COUNT SIZE"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			count, size, err := countAndSize(args)
-			if err != nil {
-				return err
-			}
+		Args:    arguments(countArgument(&count), sizeArgument(&size)),
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			flags.ExtraHeaders = map[string]string{RoleHeader: "rtt"}
 			progress := cmd.ErrOrStderr()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {

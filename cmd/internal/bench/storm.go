@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -81,10 +82,8 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 // reached waits until the reporter's statistics satisfy want.
 func reached(ctx context.Context, report *zrelog.Reporter, want func(zrelog.Stats) bool) error {
 	for !want(report.Stats()) {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(stormTick):
+		if err := clock.Sleep(ctx, stormTick); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -108,10 +108,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	c.flags.Limits.EventMsgs = maxWaiting
 	c.flags.Delivery = new(lifecycle.Delivery)
 	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
-		c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel)
-		if err != nil {
-			return err
-		}
+		c.cfg.Logger = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel)
 		br, err := c.connect(ctx, cmd, node, out)
 		if ctx.Err() != nil && err != nil {
 			return nil // interrupted before the bridge started

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
 
@@ -68,8 +69,7 @@ func (t *configText) add(path string, depth int) error {
 	}
 	unix := []byte("\n")
 	same := bytes.Equal(bytes.ReplaceAll(data, []byte("\r\n"), unix), bytes.ReplaceAll([]byte(text), []byte("\r\n"), unix))
-	info, err := os.Stat(path)
-	canBeReread := err == nil && info.Mode().IsRegular()
+	canBeReread := disk.IsRegular(path)
 	t.altered = t.altered || !same || !canBeReread
 	if inner := strings.TrimSpace(text); depth > 0 && strings.HasPrefix(inner, "{") && strings.HasSuffix(inner, "}") {
 		text = strings.Replace(text[:strings.LastIndexByte(text, '}')], "{", "", 1) // It is written as JSON.

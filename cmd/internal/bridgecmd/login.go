@@ -18,6 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
 
@@ -214,15 +215,10 @@ func (f *loginFile) read() ([]byte, error) {
 	if text, err := textfile.DecodeStored(data); err == nil { // On error, keep the raw bytes: the invalid ones may be in a comment.
 		data = []byte(padding.ReplaceAllString(text, "") + "\n")
 	}
-	if !isRegular(f.path) {
+	if !disk.IsRegular(f.path) {
 		f.piped = data
 	}
 	return data, nil
-}
-
-func isRegular(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }
 
 // seed returns the NATS user's key pair, derived from the seed in the file.

@@ -19,7 +19,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -75,7 +74,6 @@ type settings struct {
 	keep       time.Duration // reset once a chat has saved it
 	mayErase   bool          // the user has agreed that --keep deletes messages
 	choseSaved bool          // the user has passed the window's passphrase file, and has not just got it by default
-	maxUpload  string
 	limits     talk.Limits
 	web        web.Options
 	content    content.Options
@@ -97,7 +95,6 @@ func NewCommand() *cobra.Command {
   zyre chat --web :8080               # with guests on phones
   zyre chat --interface lo            # between terminals on this machine
   zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := s.check(cmd); err != nil {
 				return err
@@ -121,7 +118,7 @@ func NewCommand() *cobra.Command {
 	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
 	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
-	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
+	cli.SizeVar(fs, &s.limits.Upload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
 	fs.BoolVar(&s.lines, "lines", false, "use a line-based prompt instead of the full-screen\ninterface")
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for the recipients of piped input")
@@ -135,32 +132,15 @@ func NewCommand() *cobra.Command {
 // check validates the flags, and completes the options for file transfers.
 func (s *settings) check(cmd *cobra.Command) error {
 	hasWebFlags := s.web.CertFile != "" || s.web.KeyFile != "" || len(s.web.Hosts) > 0
-	switch {
-	case s.wait < 0:
-		return console.Usagef("--wait %v: must not be negative", s.wait)
-	case hasWebFlags && s.web.Address == "":
+	if hasWebFlags && s.web.Address == "" {
 		return console.Usagef("--web-cert, --web-key and --web-host require --web ADDRESS")
 	}
 	s.content.Quiet = -1
 	hooks.Of(&s.content).AcceptAttachments = true
-	return cmp.Or(s.checkKeep(cmd), s.applyLimits())
-}
-
-// applyLimits parses the limits on files, which apply to both the inbox and the store of attachments.
-func (s *settings) applyLimits() error {
-	if err := s.limitFlags.Apply(&s.content); err != nil {
-		return err
-	}
-	upload, err := usertext.ParseSize(s.maxUpload)
-	switch {
-	case err != nil:
-		return console.Usagef("--max-upload: %w", err)
-	case upload == 0:
-		return console.Usagef("--max-upload %s: the size must be greater than 0", s.maxUpload)
-	}
-	room := s.content.Room
-	s.limits = talk.Limits{Reserve: room.Reserve, File: room.File, Inbox: room.Folder, Upload: upload}
-	return nil
+	s.limitFlags.Apply(&s.content)
+	room := s.content.Room // The limits apply to both the inbox and the store of attachments.
+	s.limits = talk.Limits{Reserve: room.Reserve, File: room.File, Inbox: room.Folder, Upload: s.limits.Upload}
+	return s.checkKeep(cmd)
 }
 
 // isPerson reports whether a person uses the chat, as opposed to a script.

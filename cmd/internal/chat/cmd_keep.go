@@ -1,11 +1,9 @@
 package chat
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -49,17 +47,8 @@ func questionOutput(cmd *cobra.Command) io.Writer {
 
 // confirmKeep asks whether --keep may delete messages, and runs the chat if so. No screen may be open.
 func (s *settings) confirmKeep(cmd *cobra.Command, loss *talk.ShorterKeepError) error {
-	fmt.Fprintf(questionOutput(cmd), "Warning: %v. Notes never expire. Continue? [y/N] ", loss)
-	answer := make(chan string, 1)
-	go func() { // Nothing interrupts a read of standard input: it ends with the line, or with the process.
-		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // the end of the input means no
-		answer <- strings.ToLower(strings.TrimSpace(line))
-	}()
-	select {
-	case text := <-answer:
-		s.mayErase = text == "y" || text == "yes"
-	case <-cmd.Context().Done():
-	}
+	question := fmt.Sprintf("Warning: %v. Notes never expire. Continue?", loss)
+	s.mayErase = console.Confirm(cmd.Context(), cmd.InOrStdin(), questionOutput(cmd), question)
 	if !s.mayErase {
 		return errors.New("--keep was not applied, and nothing was deleted")
 	}

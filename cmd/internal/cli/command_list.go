@@ -87,3 +87,17 @@ func summarizeGroups(cmd *cobra.Command, featured []*cobra.Command) string {
 	}
 	return b.String()
 }
+
+// AddGroup adds commands to parent that its help lists under title. Hidden ones need no title.
+func AddGroup(parent *cobra.Command, title string, commands ...*cobra.Command) {
+	for _, cmd := range commands {
+		if cmd.Hidden {
+			continue
+		}
+		cmd.GroupID = title
+		if !parent.ContainsGroup(title) {
+			parent.AddGroup(&cobra.Group{ID: title, Title: title})
+		}
+	}
+	parent.AddCommand(commands...)
+}

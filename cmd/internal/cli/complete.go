@@ -108,7 +108,7 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 			return nil, none
 		}
 		f.idFile = ""
-		f.LogLevel = "off" // a running node may have the ID
+		f.LogLevel = LogOff // a running node may have the ID
 		cfg, err := f.Config(io.Discard)
 		if err != nil {
 			return nil, none

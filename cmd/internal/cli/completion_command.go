@@ -28,7 +28,6 @@ func adaptCompletion(cmd *cobra.Command) {
 names of peers, groups, services and maps in the mesh.`
 	cmd.Example = "  source <(zyre completion bash)\n  zyre completion fish | source"
 	cmd.Args = NoSuchCommand
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	for _, shell := range cmd.Commands() {
 		shell.Args = Wants(0, 0, "")
 		if shell.Name() != "bash" {

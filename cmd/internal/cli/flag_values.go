@@ -13,24 +13,37 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
-// DurationVar is like fs.DurationVar, but accepts every format that usertext.ParseDuration does.
-func DurationVar(fs *pflag.FlagSet, to *time.Duration, name string, value time.Duration, usage string) {
-	*to = value
-	fs.Var((*durationValue)(to), name, usage)
-	if value == 0 {
-		fs.Lookup(name).DefValue = "" // otherwise the help shows "default 0s"
+// ParsedVar adds a string flag that passes its text to parse, beginning with the default, which must be valid. An error
+// from parse is a usage error. Empty text is not parsed: see rejectEmptyFlags.
+func ParsedVar(fs *pflag.FlagSet, name, value, usage string, parse func(text string) error) {
+	v := &parsedValue{parse: parse}
+	_ = v.Set(value)
+	fs.Var(v, name, usage)
+}
+
+type parsedValue struct {
+	text  string
+	parse func(string) error
+}
+
+func (v *parsedValue) Set(text string) error {
+	if v.text = text; text == "" {
+		return nil
 	}
+	return v.parse(text)
 }
+func (v *parsedValue) Type() string   { return "string" }
+func (v *parsedValue) String() string { return v.text }
 
-type durationValue time.Duration
-
-func (d *durationValue) Set(text string) error {
-	v, err := usertext.ParseDuration(text)
-	*d = durationValue(v)
-	return err
+// SizeVar adds a flag for a positive number of bytes, such as 500M.
+func SizeVar(fs *pflag.FlagSet, to *int64, name, value, usage string) {
+	ParsedVar(fs, name, value, usage, func(text string) (err error) {
+		if *to, err = usertext.ParseSize(text); err == nil && *to == 0 {
+			return errors.New("the size must be greater than 0")
+		}
+		return err
+	})
 }
-func (d *durationValue) Type() string   { return "duration" }
-func (d *durationValue) String() string { return time.Duration(*d).String() }
 
 // listValue is a flag that may be repeated. A flag from fs.StringArrayVar allocates 4 KiB when it is
 // registered, which comes to a megabyte for the mesh flags of all commands.
@@ -142,4 +155,9 @@ func cleanEndpoints(list []string) []string {
 // DrainVar adds --drain, which limits how long running commands delay the shutdown.
 func DrainVar(fs *pflag.FlagSet, to *time.Duration) {
 	DurationVar(fs, to, "drain", 0, "on shutdown, wait this `time` for running commands to finish, then stop them (default: no limit)")
+}
+
+// JSONVar adds --json.
+func JSONVar(fs *pflag.FlagSet, to *bool) {
+	fs.BoolVarP(to, "json", "j", false, "print one JSON object per line")
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +17,7 @@ func TestMissingAndAvailableInterfacesAreListed(t *testing.T) {
 		t.Errorf("* misses %q", missing)
 	}
 	var logs bytes.Buffer
-	f := MeshFlags{Interface: "nosuch9", LogLevel: "warn", interval: 1e9, evasive: 1e9, expired: 2e9, Port: 1}
+	f := MeshFlags{Interface: "nosuch9", LogLevel: slog.LevelWarn, interval: 1e9, evasive: 1e9, expired: 2e9, Port: 1}
 	if _, err := f.Config(&logs); err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"io"
 	"log/slog"
 	"maps"
@@ -23,11 +24,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Limits that zyre.Config documents.
-const (
-	MaxString = 255
-	MaxPort   = math.MaxUint16
-)
+// MaxPort is the highest TCP or UDP port.
+const MaxPort = math.MaxUint16
 
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
@@ -69,7 +67,7 @@ type MeshFlags struct {
 	paths        PathFlags
 	swim         swimFlags
 	security     SecurityFlags
-	LogLevel     string
+	LogLevel     slog.Level
 	report       bool
 	JSON         bool
 	ExtraHeaders map[string]string // headers the command itself sets
@@ -108,9 +106,9 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	NamesVar(fs, &f.contest, "contest", "", "join this `group` and take part in its leader\nelection; may be repeated")
 	fs.Var((*listValue)(&f.headers), "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
 	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with this cluster `name` or none, to keep several meshes on one network apart")
-	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons")
-	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`")
-	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`")
+	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons").Positive()
+	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`").Positive()
+	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`").Positive()
 	fs.BoolVar(&f.lowPower, "low-power", false, "save power by waking up less often when idle; failed peers take longer to detect")
 	fs.BoolVar(&f.leaf, "leaf", false, "connect only to nodes that are not leaves, such as gateways; for meshes with many devices")
 	fs.StringVar(&f.listen, "listen", "", "listen for TCP connections from peers at this `address`: "+
@@ -123,8 +121,8 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	f.swim.add(fs)
 	f.security.Add(cmd)
 	fs.BoolVar(&f.report, "report", true, "send this node's events to the mesh's log collectors (see zyre log); --report=false turns this off")
-	fs.StringVar(&f.LogLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn,\nerror or off")
-	fs.BoolVarP(&f.JSON, "json", "j", false, "print one JSON object per line")
+	LogLevelVar(fs, &f.LogLevel, "warn")
+	JSONVar(fs, &f.JSON)
 	BindVariables(cmd, "name", "port", "cluster", "low-power", "leaf")
 	f.completeFlags(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) {
@@ -164,11 +162,8 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		cfg.Headers[key] = value
 	}
 	// In a Config, 0 selects the default, but on the command line it is a mistake.
-	switch {
-	case f.Port == 0:
+	if f.Port == 0 {
 		return zyre.Config{}, console.Usagef("%s is 0: use 1 to %d, or -1 to disable beacons", Source(f.flags, "port"), MaxPort)
-	case f.interval == 0 || f.evasive == 0 || f.expired == 0:
-		return zyre.Config{}, console.Usagef("--interval, --evasive and --expired must be greater than 0")
 	}
 	f.applyLowPowerDefaults(&cfg)
 	if err := cfg.Check(); err != nil {
@@ -178,12 +173,9 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		cfg.Headers[lookup.BriefHeader] = f.command
 	}
 	maps.Copy(cfg.Headers, f.ExtraHeaders)
-	cfg.Logger, err = NewLogger(logs, f.LogLevel)
-	if err != nil {
-		return cfg, err
-	}
+	cfg.Logger = NewLogger(logs, f.LogLevel)
 	f.warnPassphrase(&cfg)
-	if f.LogLevel == "off" && !f.flags.Changed("log-level") { // the command has turned off the node's own warning
+	if f.LogLevel == LogOff && !f.flags.Changed("log-level") { // the command has turned off the node's own warning
 		WarnIfWeak(logs, cfg.Security)
 	}
 	if missing, have := missingInterfaces(cmp.Or(f.Interface, beacon.DefaultSelector())); len(missing) > 0 {
@@ -224,17 +216,29 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	}
 }
 
-// NewLogger returns a logger that writes records of a level and above to w. The level "off"
-// discards everything.
-func NewLogger(w io.Writer, level string) (*slog.Logger, error) {
-	if level == "off" {
-		return slog.New(slog.DiscardHandler), nil
+// LogOff is the level of --log-level off.
+const LogOff slog.Level = math.MaxInt
+
+// LogLevelVar adds --log-level.
+func LogLevelVar(fs *pflag.FlagSet, to *slog.Level, value string) {
+	ParsedVar(fs, "log-level", value, "log `level` for standard error: debug, info, warn, error or off", func(text string) error {
+		if text == "off" {
+			*to = LogOff
+		} else if to.UnmarshalText([]byte(text)) != nil {
+			return errors.New("expected debug, info, warn, error or off")
+		}
+		return nil
+	})
+}
+
+// NewLogger returns a logger that writes records of a level and above to w.
+//
+//go:noinline // saves space
+func NewLogger(w io.Writer, level slog.Level) *slog.Logger {
+	if level == LogOff {
+		return slog.New(slog.DiscardHandler)
 	}
-	var l slog.Level
-	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, console.Usagef("--log-level %q: expected debug, info, warn, error or off", level)
-	}
-	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: l})), nil
+	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level}))
 }
 
 // Reports returns the reporting options of this command's node.

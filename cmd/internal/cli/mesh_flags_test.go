@@ -51,17 +51,14 @@ func TestFlagsBecomeConfig(t *testing.T) {
 
 func TestLogLevels(t *testing.T) {
 	var logs bytes.Buffer
-	log, err := NewLogger(&logs, "info")
-	if err != nil {
-		t.Fatal(err)
-	}
+	log := NewLogger(&logs, slog.LevelInfo)
 	log.Debug("quiet")
 	log.Info("loud")
 	if got := logs.String(); bytes.Contains(logs.Bytes(), []byte("quiet")) || !bytes.Contains(logs.Bytes(), []byte("level=INFO msg=loud")) {
 		t.Errorf("at info, the log has %q", got)
 	}
-	if log, err := NewLogger(&logs, "off"); err != nil || log.Handler() != slog.DiscardHandler {
-		t.Errorf("off: %v, %v; want a logger that discards", log, err)
+	if log := NewLogger(&logs, LogOff); log.Handler() != slog.DiscardHandler {
+		t.Errorf("off: %v; want a logger that discards", log)
 	}
 }
 

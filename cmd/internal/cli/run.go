@@ -85,9 +85,6 @@ func strict(root *cobra.Command) {
 	root.SilenceErrors = true
 	root.SilenceUsage = true
 	root.Args = NoSuchCommand
-	if root.RunE == nil {
-		root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
-	}
 	root.PersistentPreRunE = rejectEmptyFlags
 	root.SetUsageFunc(usage)
 	root.SetFlagErrorFunc(flagError)
@@ -109,6 +106,21 @@ func strict(root *cobra.Command) {
 		case "completion":
 			adaptCompletion(cmd)
 		}
+	}
+	setDefaults(root)
+}
+
+// setDefaults completes cmd and its subcommands. One without Args accepts no arguments, and one that only has
+// subcommands prints its help.
+func setDefaults(cmd *cobra.Command) {
+	if cmd.Args == nil {
+		cmd.Args = Wants(0, 0, "")
+	}
+	if cmd.RunE == nil && cmd.HasSubCommands() {
+		cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	}
+	for _, sub := range cmd.Commands() {
+		setDefaults(sub)
 	}
 }
 

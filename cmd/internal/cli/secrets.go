@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 )
 
 // Secrets returns the secrets that the command's flags, the environment and the default locations
@@ -30,5 +31,5 @@ func Secrets(flags *pflag.FlagSet) secrets.Set {
 
 func publisherKeyPath() (string, error) {
 	dir, err := os.UserConfigDir()
-	return filepath.Join(dir, "zyre", "publish.key"), err
+	return filepath.Join(dir, "zyre", formats.PublisherKey), err
 }

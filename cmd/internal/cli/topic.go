@@ -25,6 +25,7 @@ func NewTopic(name, summary, text string) *cobra.Command {
 		Long:        text,
 		Hidden:      true,
 		Annotations: map[string]string{topicAnnotation: ""},
+		Args:        cobra.ArbitraryArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return console.Usagef("%q is a help topic, not a command", name)
 		},

@@ -23,7 +23,6 @@ func NewVersion() *cobra.Command {
 		Short:   "Print the version",
 		Long:    "Print this program's version, the Go release that built it, and its platform.\nA version that ends in +dev follows that release, and has unreleased changes.",
 		Example: "  zyre version",
-		Args:    Wants(0, 0, ""),
 		RunE:    printVersion,
 	}
 }

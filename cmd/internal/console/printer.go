@@ -113,9 +113,13 @@ func (p *Printer) Object(v any) {
 
 // Ready prints the name and ID of this node.
 func (p *Printer) Ready(node *zyre.Node) {
-	ready := JSONReady(node)
-	p.Object(ready)
-	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), *ready.Endpoint)
+	p.Object(JSONReady(node))
+	p.ReadyLine(node)
+}
+
+// ReadyLine is like Ready, but prints nothing as JSON. It is for commands whose JSON already begins with READY.
+func (p *Printer) ReadyLine(node *zyre.Node) {
+	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), *JSONReady(node).Endpoint)
 }
 
 // Event prints one event.

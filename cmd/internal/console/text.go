@@ -89,6 +89,22 @@ func FormatDuration(d time.Duration) string {
 // Count returns a number with its noun: 1 file, 2 files.
 func Count(n int, noun string) string { return usertext.Count(n, noun) }
 
+// List joins the first limit items with commas, and counts the others, as in "a, b and 3 more".
+func List(items []string, limit int) string {
+	if len(items) <= limit {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
+}
+
+// Abridge replaces the items beyond limit with one that counts them, such as "3 more". It does not modify items.
+func Abridge(items []string, limit int) []string {
+	if len(items) <= limit {
+		return items
+	}
+	return append(items[:limit:limit], fmt.Sprintf("%d more", len(items)-limit))
+}
+
 // Cell returns s, or "-" if s is empty.
 func Cell(s string) string {
 	if s == "" {

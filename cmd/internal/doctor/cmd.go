@@ -34,11 +34,7 @@ relay.`,
   zyre doctor --cluster PLANT --port 5671
   zyre doctor --check || echo "check the network"
   zyre doctor --json | jq -r 'select(.type == "REPORT").findings[]?.text'`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if wait < 0 {
-				return console.Usagef("--wait %v: must not be negative", wait)
-			}
 			exam := Begin(flags.Port, flags.Interface)
 			defer exam.Close()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {

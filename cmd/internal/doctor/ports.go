@@ -117,16 +117,13 @@ func (e *portListener) conclude(r *zyre.Report) {
 func (e *portListener) otherPort(port int, strays []strayBeacon, severity zyre.Severity) zyre.Finding {
 	const named = 4
 	var names []string
-	for _, s := range strays[:min(len(strays), named)] {
+	for _, s := range strays {
 		names = append(names, console.ShortID(s.id)+" at "+s.from.String())
-	}
-	if more := len(strays) - named; more > 0 {
-		names = append(names, fmt.Sprintf("%d more", more))
 	}
 	f := zyre.Finding{
 		Severity: severity, Code: "other-port",
 		Text: fmt.Sprintf("%s on UDP port %d (%s), but this node uses port %d, so they cannot discover each other.",
-			counted(len(strays), "node beacons", "nodes beacon"), port, strings.Join(names, ", "), e.port),
+			counted(len(strays), "node beacons", "nodes beacon"), port, strings.Join(console.Abridge(names, named), ", "), e.port),
 		Advice: "Use the same port on all nodes (--port, or Config.BeaconPort).",
 	}
 	if len(strays) == 1 {

@@ -125,12 +125,7 @@ func warn(r *zyre.Report, code, text, relay string, facts []gapFacts) {
 }
 
 // joinLimited joins the first maxNamed items, and counts the others.
-func joinLimited(items []string) string {
-	if more := len(items) - maxNamed; more > 0 {
-		items = append(items[:maxNamed:maxNamed], fmt.Sprintf("%d more", more))
-	}
-	return strings.Join(items, "; ")
-}
+func joinLimited(items []string) string { return strings.Join(console.Abridge(items, maxNamed), "; ") }
 
 // addWarning inserts a finding before the remarks.
 func addWarning(r *zyre.Report, warning zyre.Finding) {

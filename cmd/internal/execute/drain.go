@@ -21,17 +21,13 @@ type Drain struct {
 	stderr io.Writer
 }
 
-// Prepare validates Limit, and keeps the second signal from terminating the process. ctx is the
+// Prepare keeps the second signal from terminating the process. ctx is the
 // context of the command. Finish reports to stderr what it is waiting for.
-func (d *Drain) Prepare(ctx context.Context, stderr io.Writer) error {
-	if d.Limit < 0 {
-		return console.Usagef("--drain %v: must not be negative", d.Limit)
-	}
+func (d *Drain) Prepare(ctx context.Context, stderr io.Writer) {
 	lifecycle.CatchUrgentSignals(ctx)
 	d.first = ctx
 	d.second = lifecycle.SecondSignal(ctx)
 	d.stderr = stderr
-	return nil
 }
 
 // Finish calls closeService, which must reject new work and wait for running work. On the second
@@ -62,7 +58,7 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	}
 	stopped := s.Stop()
 	// Allow some time to tell the callers that their commands were stopped.
-	closedWithin(closing, closed, gracePeriod+lifecycle.CloseTimeout)
+	lifecycle.ClosedWithin(closing, closed, gracePeriod+lifecycle.CloseTimeout)
 	giveUp()
 	<-closed
 	switch {

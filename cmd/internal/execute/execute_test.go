@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
@@ -85,9 +86,6 @@ func TestDeadline(t *testing.T) {
 
 func TestDrain(t *testing.T) {
 	const never = time.Hour
-	if new(Drain{Limit: -1}).Prepare(t.Context(), io.Discard) == nil {
-		t.Error("a negative limit was accepted")
-	}
 	for _, c := range []struct {
 		running                           int
 		limit, secondSignal, closes, took time.Duration
@@ -103,9 +101,7 @@ func TestDrain(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var stderr strings.Builder
 			d := Drain{Limit: c.limit}
-			if err := d.Prepare(t.Context(), &stderr); err != nil {
-				t.Fatal(err)
-			}
+			d.Prepare(t.Context(), &stderr)
 			var cancel context.CancelFunc
 			d.second, cancel = context.WithTimeout(t.Context(), c.secondSignal)
 			defer cancel()
@@ -113,7 +109,7 @@ func TestDrain(t *testing.T) {
 			s.running = c.running
 			began := time.Now()
 			err := d.Finish(s, func(ctx context.Context) error {
-				closedWithin(ctx, nil, c.closes)
+				lifecycle.ClosedWithin(ctx, nil, c.closes)
 				return ctx.Err()
 			})
 			printed, _, _ := strings.Cut(stderr.String(), ";")

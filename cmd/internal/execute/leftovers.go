@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
@@ -63,7 +64,7 @@ func stopAttached(ctx context.Context, t *tree, c *Command) {
 	}
 	t.signalAttached(syscall.SIGKILL)
 	c.warn(killedWarning)
-	closedWithin(context.Background(), t.empty, lingerTime) // Daemons may remain.
+	lifecycle.ClosedWithin(context.Background(), t.empty, lingerTime) // Daemons may remain.
 }
 
 // groupEndsWithin reports whether the command's process group is empty within d, and before ctx is
@@ -75,7 +76,7 @@ func groupEndsWithin(ctx context.Context, t *tree, d time.Duration) bool {
 		if ctx.Err() != nil {
 			return false
 		}
-		if closedWithin(ctx, t.empty, groupPollInterval) {
+		if lifecycle.ClosedWithin(ctx, t.empty, groupPollInterval) {
 			break
 		}
 	}
@@ -88,7 +89,7 @@ type Background struct{ tree *tree }
 
 // handOver passes the leftovers of a command that has just exited to Command.Adopt.
 func handOver(t *tree, c *Command) {
-	if c.Adopt != nil && !closedWithin(context.Background(), t.empty, groupPollInterval) {
+	if c.Adopt != nil && !lifecycle.ClosedWithin(context.Background(), t.empty, groupPollInterval) {
 		c.Adopt(&Background{tree: t})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
-	"io"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -33,20 +33,10 @@ func explainStart(errno syscall.Errno, dir, path string) error {
 	case errno == syscall.EACCES && info.Mode()&0o111 == 0:
 		return fmt.Errorf("%s is not executable: run chmod +x on it", path)
 	case errno == syscall.ENOENT || errno == syscall.ENOEXEC:
-		return fmt.Errorf("%s %s", path, formatProblem(errno, readHead(file)))
+		head, _ := disk.ReadHead(file, headBytes) // Without it, the explanation is only less specific.
+		return fmt.Errorf("%s %s", path, formatProblem(errno, head))
 	}
 	return fmt.Errorf("starting %s: %w", path, errno)
-}
-
-// readHead returns as much of the beginning of a file as can be read.
-func readHead(file string) []byte {
-	f, err := os.Open(file)
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	head, _ := io.ReadAll(io.LimitReader(f, headBytes))
-	return head
 }
 
 // formatProblem describes what is wrong with a program that begins with head.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
@@ -182,7 +183,7 @@ func stop(t *tree, c *Command) {
 	}
 	if mayGiveUp := c.NoDaemons || c.Adopt != nil; !mayGiveUp {
 		<-t.empty
-	} else if !closedWithin(context.Background(), t.empty, killTimeout) {
+	} else if !lifecycle.ClosedWithin(context.Background(), t.empty, killTimeout) {
 		c.warn(stuckWarning)
 	}
 }
@@ -190,14 +191,3 @@ func stop(t *tree, c *Command) {
 // warn tells the user what happened to a command's processes. The default logger writes to the
 // standard error that package lifecycle owns, so this never delays stopping them.
 func warn(format string, args ...any) { fmt.Fprintf(log.Writer(), "zyre: "+format+"\n", args...) }
-
-// closedWithin reports whether c is closed within d, and before ctx is canceled.
-func closedWithin(ctx context.Context, c <-chan struct{}, d time.Duration) bool {
-	select {
-	case <-c:
-		return true
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return false
-}

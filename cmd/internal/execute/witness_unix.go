@@ -3,10 +3,10 @@
 package execute
 
 import (
+	"context"
 	"io"
 	"os/exec"
 	"syscall"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
@@ -34,12 +34,7 @@ func startWitness() *witness {
 
 // confirms reports whether the SIGTERM that a guard has received was for all processes. They get it in any order.
 func (w *witness) confirms() bool {
-	select {
-	case <-w.exited:
-		return true
-	case <-time.After(lifecycle.SignalGap):
-		return false
-	}
+	return lifecycle.ClosedWithin(context.Background(), w.exited, lifecycle.SignalGap)
 }
 
 func (w *witness) close() {

@@ -117,8 +117,6 @@ func (f *callFlags) check(name string, json bool) error {
 	offered, _, _ := strings.Cut(name, ".")
 	isFormatted := f.all || json
 	switch {
-	case f.wait < 0 || f.timeout < 0:
-		return console.Usagef("--wait and --timeout must not be negative")
 	case f.all && len(f.to) > 0:
 		return console.Usagef("--all and --to cannot be combined")
 	case len(f.to) > 1 && !f.each.on:

@@ -106,10 +106,7 @@ func (e *eachFlags) openResults() (*returnDir, error) {
 
 // snapshot copies the directory of --with, and reports what it leaves out.
 func (e *eachFlags) snapshot(cmd *cobra.Command, flags *cli.MeshFlags, output *runReport) (*tree.Snapshot, error) {
-	log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-	if err != nil {
-		return nil, err
-	}
+	log := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 	filter := tree.Filter{
 		Skip:    []string{e.junit, e.joblog, filepath.Join(e.with, defaultResults)},
 		Secrets: flags.Secrets(),

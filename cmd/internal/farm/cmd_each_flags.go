@@ -36,7 +36,7 @@ type eachFlags struct {
 func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&e.on, "each", false, "make one call for each line of standard input")
 	fs.BoolVar(&e.allowEmpty, "allow-empty", false, "succeed even if the input has no jobs")
-	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: no limit)")
+	cli.IntVar(fs, &e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: no limit)")
 	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `directory`")
 	cli.PathVar(fs, &e.junit, "junit", "write the results to this `file` as JUnit XML")
 	fs.StringArrayVar(&e.junitFrom, "junit-from", nil, "merge the jobs' JUnit files that match this `glob`")
@@ -44,7 +44,7 @@ func (e *eachFlags) add(fs *pflag.FlagSet) {
 	cli.PathVar(fs, &e.joblog, "joblog", "write a line to this `file` for each finished job")
 	fs.BoolVar(&e.resume, "resume", false, "skip the jobs that are already in the job log")
 	fs.BoolVar(&e.failFast, "fail-fast", false, "stop the run as soon as a job has failed")
-	fs.IntVar(&e.retries, "retries", 0, "retry a failed job up to `N` times, on another worker")
+	cli.IntVar(fs, &e.retries, "retries", 0, "retry a failed job up to `N` times, on another worker").Between(0, MaxRetries)
 	fs.StringArrayVar(&e.includes, "include", nil, "also send the ignored paths that match this `glob`")
 	fs.StringArrayVar(&e.returns, "return", nil, "fetch each job's output files that match this `glob`")
 	cli.PathVar(fs, &e.results, "results", "`directory` for returned files (default: "+defaultResults+")")
@@ -76,10 +76,6 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 		return console.Usagef("--each reads its requests from standard input: remove %q", args[1])
 	case f.all:
 		return console.Usagef("--all and --each cannot be combined")
-	case e.jobs < 0:
-		return console.Usagef("--jobs %d: must be 1 or more", e.jobs)
-	case e.retries < 0 || e.retries > MaxRetries:
-		return console.Usagef("--retries %d: must be between 0 and %d", e.retries, MaxRetries)
 	case e.resume && e.joblog == "":
 		return console.Usagef("--resume needs --joblog: pass the job log of the earlier run")
 	case len(e.reports) > 0 && e.junit == "":

@@ -80,7 +80,7 @@ func TestWrongUsageOfAFarm(t *testing.T) {
 		"no such directory":       "call x --each --with no-such-folder",
 		"--with is empty":         "call x --each --with=",
 		"expected a size":         "serve x --workspace . --workspace-size much -- sh",
-		"needs a directory":       "serve x --workspace-size 1G -- sh",
+		"needs --workspace":       "serve x --workspace-size 1G -- sh",
 		"no-such-command":         "serve x --workspace . -- no-such-command",
 		"used with an endpoint":   "serve x.y --workspace . -- sh",
 	} {

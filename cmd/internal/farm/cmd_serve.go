@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -25,11 +24,12 @@ const maxParallel = 1 << 20
 
 // serveFlags holds the flags of "zyre serve".
 type serveFlags struct {
-	mesh            cli.MeshFlags
-	parallel        int
-	workspace, size string
-	allowSetup      bool
-	drain           execute.Drain
+	mesh       cli.MeshFlags
+	parallel   int
+	workspace  string
+	size       int64
+	allowSetup bool
+	drain      execute.Drain
 }
 
 // NewServe returns the command "serve".
@@ -62,9 +62,9 @@ see "zyre roster --help".`,
 		RunE: f.serve,
 	}
 	fs := cmd.Flags()
-	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands concurrently")
+	cli.IntVar(fs, &f.parallel, "parallel", 1, "run up to `N` commands concurrently").Positive()
 	cli.PathVar(fs, &f.workspace, "workspace", "store callers' files in this `directory`")
-	fs.StringVar(&f.size, "workspace-size", "20G", "maximum total `size` of the workspace")
+	cli.SizeVar(fs, &f.size, "workspace-size", "20G", "maximum total `size` of the workspace")
 	fs.BoolVar(&f.allowSetup, "allow-setup", false, "accept --setup, --teardown and --env from callers")
 	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
 	f.mesh.Add(cmd)
@@ -87,19 +87,15 @@ func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 
 // openWorkspace returns nil without --workspace.
 func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*tree.Workspace, error) {
-	size, err := usertext.ParseSize(f.size)
-	isRequested := cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")
 	switch {
-	case f.workspace == "" && isRequested:
-		return nil, console.Usagef("--workspace needs a directory")
+	case f.workspace == "" && cmd.Flags().Changed("workspace-size"):
+		return nil, console.Usagef("--workspace-size needs --workspace")
 	case f.workspace == "":
 		return nil, nil
-	case err != nil || size <= 0:
-		return nil, console.Usagef("--workspace-size %q: expected a size such as 500M or 20G", f.size)
 	case strings.Contains(name, "."):
 		return nil, console.Usagef("--workspace cannot be used with an endpoint: pass only the service name, without a dot")
 	}
-	space, err := tree.OpenWorkspace(cmd.Context(), f.workspace, size)
+	space, err := tree.OpenWorkspace(cmd.Context(), f.workspace, f.size)
 	if err != nil {
 		return nil, fmt.Errorf("--workspace: %w", err)
 	}
@@ -112,15 +108,10 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*tree.Works
 func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	lifecycle.PrintsDiagnostics(cmd.Context())
 	name := args[0]
-	if f.parallel < 1 {
-		return console.Usagef("--parallel %d: must be 1 or more", f.parallel)
-	}
 	if err := f.refuseOpenMesh(); err != nil {
 		return err
 	}
-	if err := f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
-		return err
-	}
+	f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr())
 	space, err := f.openWorkspace(cmd, name)
 	if err != nil {
 		return err

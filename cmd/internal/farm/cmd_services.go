@@ -30,11 +30,7 @@ its average processing time. A dash means that the node does not report a value.
 Nodes that the roster does not allow to serve a service are omitted.`,
 		Example: `  zyre services
   zyre services --json`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if wait < 0 {
-				return console.Usagef("--wait %v: must not be negative", wait)
-			}
 			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				if err := clock.Sleep(ctx, wait); err != nil {

@@ -108,10 +108,7 @@ func (t *Task) settlesAt() time.Time { return t.endedAt.Add(lifecycle.SignalGap)
 
 // awaitSettled waits until a shutdown can no longer explain the end of t, or has explained it.
 func (t *Task) awaitSettled() {
-	select {
-	case <-t.broadcast.happened:
-	case <-time.After(time.Until(t.settlesAt())):
-	}
+	lifecycle.ClosedWithin(context.Background(), t.broadcast.happened, time.Until(t.settlesAt()))
 }
 
 // wasSignaled reports whether a broadcast has happened between the start of t and when its result becomes final.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,7 +32,7 @@ type filemqClient struct {
 	limit     time.Duration
 	idle      time.Duration
 	json      bool
-	logLevel  string
+	logLevel  slog.Level
 
 	changing atomic.Pointer[[]string] // the first files that the server holds back
 }
@@ -62,7 +63,6 @@ With --json, copying waits for a slow reader, so that it misses no event.`,
     --inbox photos --idle 2s                          # fetch, then exit
   zyre filemq client --connect 'tcp://server:5670|<key>' --subscribe / \
     --inbox in --cert me                              # encrypted`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: f.run,
 	}
 	fs := cmd.Flags()
@@ -73,8 +73,8 @@ With --json, copying waits for a slow reader, so that it misses no event.`,
 	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen (default: a new key pair)")
 	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when the server has had nothing to send for this `time`")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
-	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
+	cli.JSONVar(fs, &f.json)
+	cli.LogLevelVar(fs, &f.logLevel, "info")
 	cli.BindVariables(cmd, "cert")
 	return cmd
 }
@@ -93,10 +93,6 @@ func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 		return cfg, console.Usagef("--subscribe PATH and --inbox DIR are required")
 	case len(f.subscribe) != len(f.inbox):
 		return cfg, console.Usagef("got %d --subscribe and %d --inbox flags: each path needs its own --inbox", len(f.subscribe), len(f.inbox))
-	case f.limit < 0:
-		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
-	case f.idle < 0:
-		return cfg, console.Usagef("--idle %v: must not be negative", f.idle)
 	}
 	var err error
 	cfg.Endpoint = at
@@ -104,8 +100,8 @@ func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
-	return cfg, err
+	cfg.Logger = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, nil
 }
 
 func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
@@ -189,7 +185,7 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 		return out.file(ev)
 	})
 	watching.Wait() // A failed write cancels the command's context.
-	out.clear()
+	out.Clear()
 	err = errors.Join(err, out.Flush())
 	if err != nil || f.isDaemon() {
 		return err

@@ -25,7 +25,6 @@ interoperate with the C implementation (filemq 2.0).`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
 		Args: cli.Subcommand("server or client"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newFilemqServer(), newFilemqClient())
 	return cmd

@@ -208,7 +208,7 @@ func TestProgressOfFiles(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Unix(1_700_000_000, 0)
 	p := newFilePrinter(&out, false, false)
-	p.Now, p.bar = func() time.Time { return now }, &out
+	p.Now, p.Bar = func() time.Time { return now }, &out
 	ev := filemq.Event{Kind: filemq.Progress, Path: "/photos/\x1bfile", Entry: filemq.Entry{Size: 4 << 20}}
 	for range 4 {
 		ev.Offset += 1 << 20

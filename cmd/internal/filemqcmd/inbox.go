@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -32,7 +33,7 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 		hooks.Of(&cfg).FirstDigests = inherited
 	}
 	var lastRun time.Time
-	if journal, err := os.Stat(filepath.Join(dir, ".filemq", "journal")); err == nil {
+	if journal, err := os.Stat(filepath.Join(dir, formats.StoreDir, "journal")); err == nil {
 		lastRun = journal.ModTime() // before Open writes to it
 	}
 	store, err := dirstore.Open(cfg)

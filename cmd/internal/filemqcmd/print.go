@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -28,27 +27,14 @@ type jsonFile struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// filePrinter prints file events. On a terminal, the last line is a progress bar, which is erased
-// before anything else is printed.
+// filePrinter prints the events of a client or a server, with the progress bar of its Printer.
 type filePrinter struct {
-	*console.Printer
-	server       bool
-	bar          io.Writer // nil unless the output is a terminal
-	shown        bool      // the bar is currently displayed
-	lastProgress time.Time // when progress was last printed
-
-	path  string // the file being transferred
-	began time.Time
-	from  int64
+	*transfer.Printer
+	server bool
 }
 
-// newFilePrinter returns a printer that shows a progress bar if out is a terminal.
 func newFilePrinter(out io.Writer, asJSON, server bool) *filePrinter {
-	p := &filePrinter{Printer: console.NewPrinter(out, asJSON), server: server}
-	if console.IsTerminal(out) && !asJSON {
-		p.bar = out
-	}
-	return p
+	return &filePrinter{transfer.NewPrinter(console.NewPrinter(out, asJSON), out), server}
 }
 
 // started prints the endpoint of a server, or the one that a client connects to.
@@ -63,7 +49,7 @@ func (p *filePrinter) file(ev *filemq.Event) error {
 	if ev.Kind == filemq.Progress {
 		return p.progress(ev)
 	}
-	p.clear()
+	p.Clear()
 	j := jsonFile{Type: ev.Kind.String(), Path: ev.Path, Reason: ev.Reason, Offset: ev.Offset, Deleted: p.server && ev.Entry.Deleted}
 	p.fillPeer(&j, ev)
 	switch ev.Kind {
@@ -119,36 +105,12 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// progress prints a file's progress, at most once per ProgressInterval.
+// progress prints a file's progress.
 func (p *filePrinter) progress(ev *filemq.Event) error {
-	now := p.Now()
-	if ev.Path != p.path || ev.Offset < p.from {
-		p.path = ev.Path
-		p.began = now
-		p.from = ev.Offset
-	}
-	if now.Sub(p.lastProgress) < transfer.ProgressInterval {
-		return nil
-	}
-	p.lastProgress = now
 	j := jsonFile{Type: ev.Kind.String(), Path: ev.Path, Offset: ev.Offset}
 	p.fillPeer(&j, ev)
 	if ev.Entry.Size != filemq.Unknown {
 		j.Size = &ev.Entry.Size
 	}
-	p.Object(j)
-	if p.bar != nil {
-		p.shown = true
-		rate := float64(ev.Offset-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		_, _ = io.WriteString(p.W, "\r"+transfer.BarText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // Flush reports the error.
-	}
-	return p.Flush()
-}
-
-// clear removes the bar.
-func (p *filePrinter) clear() {
-	if p.shown {
-		_, _ = io.WriteString(p.W, "\r\x1b[K") // Flush reports the error.
-		p.shown = false
-	}
+	return p.Progress(ev.Path, ev.Offset, ev.Entry.Size, j)
 }

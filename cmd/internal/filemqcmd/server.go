@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"time"
 
@@ -29,7 +30,7 @@ type filemqServer struct {
 	insecure bool
 	limit    time.Duration
 	json     bool
-	logLevel string
+	logLevel slog.Level
 }
 
 func newFilemqServer() *cobra.Command {
@@ -51,7 +52,6 @@ other hosts only with --cert and --allow, or with --insecure.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: f.serve,
 	}
 	fs := cmd.Flags()
@@ -67,35 +67,27 @@ other hosts only with --cert and --allow, or with --insecure.`,
 		"`file` or directory, and disconnect them when their keys are removed; \"any\" accepts every key")
 	fs.BoolVar(&f.insecure, "insecure", false, "serve everybody on the network, even though you have a roster or passphrase")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
-	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
+	cli.JSONVar(fs, &f.json)
+	cli.LogLevelVar(fs, &f.logLevel, "info")
 	cli.BindVariables(cmd, "cert", "allow", "insecure")
 	return cmd
 }
 
 func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
-	log, err := cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
-	if err != nil {
-		return err
-	}
+	log := cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
 	feed := newFileFeed()
 	cfg := filemq.ServerConfig{Notify: feed.Notify, Logger: log}
 	if err := console.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
 		return err
 	}
 	cfg.Listen = strings.ReplaceAll(strings.Replace(strings.TrimPrefix(f.bind, "tcp://"), "*:", ":", 1), ":*", ":0")
-	var allowed *allowList
-	cfg.Curve, allowed, err = f.keys.server()
+	encryption, allowed, err := f.keys.server()
 	if err != nil {
 		return err
 	}
-	switch {
-	case len(f.publish) == 0:
+	cfg.Curve = encryption
+	if len(f.publish) == 0 {
 		return console.Usagef("--publish DIR:ALIAS is required")
-	case f.limit < 0:
-		return console.Usagef("--for %v: must not be negative", f.limit)
-	case f.quiet < 0:
-		return console.Usagef("--quiet %v: must not be negative", f.quiet)
 	}
 	if allowed == nil && !f.insecure {
 		server := cli.OpenServer{Address: cfg.Listen, Risk: "download these files", Remedy: "Pass --cert, and the keys of the clients with --allow"}

@@ -52,13 +52,10 @@ func NewCommand() *cobra.Command {
   zyre inventory --all --summary
   zyre inventory --all --json
   zyre inventory --keep fleet.jsonl --metrics localhost:9464`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			isSet := cmd.Flags().Changed
 			asksForList := opt.all || opt.summary || isSet("wait")
 			switch {
-			case opt.wait < 0:
-				return console.Usagef("--wait %v: must not be negative", opt.wait)
 			case isSet("metrics") && keep == "":
 				return console.Usagef("--metrics needs --keep")
 			case isSet("metrics") && !strings.Contains(metrics, ":"):

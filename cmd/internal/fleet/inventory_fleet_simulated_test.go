@@ -119,9 +119,7 @@ func install(from ...string) program {
 			}
 			return nil
 		}
-		if err := r.Drain.Prepare(ctx, io.Discard); err != nil {
-			return err
-		}
+		r.Drain.Prepare(ctx, io.Discard)
 		return r.Run(ctx, m, content.Options{Inbox: dir, From: from}, transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard))
 	}
 }

@@ -192,9 +192,7 @@ func (f *fleet) riggedDevice(name string, opt deviceOptions) *rigged {
 			r.Command = &rollout.Command{Args: []string{"install"}, Inbox: inbox, Stdout: io.Discard, Stderr: io.Discard}
 			r.Command.Execute = func(_ context.Context, c *execute.Command) error { return runInstall(ctx, dir, c, opt.installed) }
 		}
-		if err := r.Drain.Prepare(ctx, io.Discard); err != nil {
-			return err
-		}
+		r.Drain.Prepare(ctx, io.Discard)
 		options := content.Options{Inbox: inbox, From: opt.from}
 		options.Room.File = flashSize
 		hooks.Of(&options).Preserve = true

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
@@ -104,10 +105,7 @@ func NewRecorder(ctx context.Context, m *service.Mesh, path string) (r *Recorder
 		members: map[curve.Key]*member{}, sessions: map[zyre.ID]*session{}, unsaved: map[curve.Key]bool{},
 	}
 	if r.rule.Check(guard.Self().Key) != nil {
-		select {
-		case <-guard.Settled(): // a peer may have newer rules
-		case <-ctx.Done():
-		}
+		lookup.AwaitRoster(ctx, guard)
 	}
 	if err := r.rule.Check(guard.Self().Key); err != nil {
 		return nil, err

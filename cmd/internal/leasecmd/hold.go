@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -91,15 +92,12 @@ func (h *holder) options() (opts lease.Options, err error) {
 	if len(opts.Voters) == 0 {
 		return opts, console.Usagef("--voter is required: pass three or five voter IDs")
 	}
-	if h.wait < 0 {
-		return opts, console.Usagef("--wait %v: must not be negative", h.wait)
-	}
-	level := "info" // so that the user sees who holds the lease
+	level := slog.LevelInfo // so that the user sees who holds the lease
 	if h.cmd.Flags().Changed("log-level") {
 		level = h.flags.LogLevel
 	}
-	opts.Logger, err = cli.NewLogger(h.cmd.ErrOrStderr(), level)
-	return opts, err
+	opts.Logger = cli.NewLogger(h.cmd.ErrOrStderr(), level)
+	return opts, nil
 }
 
 func (h *holder) run() error {

@@ -22,7 +22,6 @@ two machines, run the third voter on any other device.`,
   # Each voter prints its ID. With those IDs in $A, $B and $C:
   zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newHold(), newVote())
 	return cmd

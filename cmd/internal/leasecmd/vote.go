@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -116,12 +117,7 @@ func requireState(file, idFile string) error {
 // awaitEnd waits until ctx is done. It returns early with an error if the node started with an
 // outdated roster and the current one does not allow it to vote.
 func awaitEnd(ctx context.Context, guard *access.Guard, name string) error {
-	if guard != nil {
-		select {
-		case <-guard.Settled():
-		case <-ctx.Done():
-		}
-	}
+	lookup.AwaitRoster(ctx, guard)
 	if err := guard.OwnRefusal(access.Vote, name); err != nil {
 		return err
 	}

@@ -28,10 +28,7 @@ func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, opts letters
 	}
 	flags.ID = id
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		logger, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-		if err != nil {
-			return err
-		}
+		logger := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 		opts.Logger = logger
 		b, err := letters.Open(m, path, opts)
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/letters"
 )
 
@@ -32,7 +33,7 @@ func BoxPath(path string) (string, error) {
 		return "", console.Usagef("--box FILE is required: %w", err)
 	}
 	dir = filepath.Join(dir, "zyre")
-	return filepath.Join(dir, "letters.db"), disk.MkdirAll(dir, 0o700)
+	return filepath.Join(dir, formats.DefaultBox), disk.MkdirAll(dir, 0o700)
 }
 
 // TakeTurn acquires the lock that keeps two nodes from using a box's ID concurrently. A post holds the

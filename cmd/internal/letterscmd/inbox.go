@@ -67,8 +67,8 @@ happens if a shutdown sends SIGTERM to all processes, whatever the exit code.`,
 	}
 	addBox(cmd, &in.box)
 	cmd.Flags().StringVar(&in.service, "service", "inbox", "receive letters for the service with this `name`")
-	cmd.Flags().IntVar(&in.tries, "tries", 0, "reject a letter after COMMAND has failed this `number` of times (default: no limit)")
-	cmd.Flags().IntVar(&in.lanes, "lanes", 0, "keep this `number` of receipts to detect duplicates; each \"zyre post\" adds one (default: 1,000,000)")
+	cli.IntVar(cmd.Flags(), &in.tries, "tries", 0, "reject a letter after COMMAND has failed this `number` of times (default: no limit)")
+	cli.IntVar(cmd.Flags(), &in.lanes, "lanes", 0, "keep this `number` of receipts to detect duplicates; each \"zyre post\" adds one (default: 1,000,000)")
 	cli.DrainVar(cmd.Flags(), &in.drain.Limit)
 	in.flags.Add(cmd)
 	return cmd
@@ -78,15 +78,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	if err := boxfile.CheckService(in.service); err != nil {
 		return &console.UsageError{Err: err}
 	}
-	if in.tries < 0 {
-		return console.Usagef("--tries %d: expected 1 or more, or 0 for no limit", in.tries)
-	}
-	if in.lanes < 0 {
-		return console.Usagef("--lanes %d: expected 1 or more, or 0 for the default", in.lanes)
-	}
-	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
-		return err
-	}
+	in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr())
 	if len(args) > 0 {
 		lifecycle.PrintsDiagnostics(cmd.Context())
 	}

@@ -30,7 +30,6 @@ join a mesh, and they work even while another program has the box open.`,
 		Example: `  zyre letters ls
   zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newList(), newCancel())
 	return cmd
@@ -62,7 +61,7 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, 
 		return errors.Join(err, out.Flush())
 	}
 	addBox(cmd, &box)
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(cmd.Flags(), &asJSON)
 	return cmd
 }
 
@@ -77,7 +76,6 @@ receiver and state, when it was posted, when it expires, the number of delivery
 attempts, and why it has not been delivered.`,
 		Example: `  zyre letters ls
   zyre letters ls --all --json`,
-		Args: cli.Wants(0, 0, ""),
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also list delivered and canceled letters")
 	return onBox(cmd, func(f *boxfile.File, out *console.Printer, _ []string) error {

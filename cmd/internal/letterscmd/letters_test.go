@@ -75,7 +75,7 @@ func TestAnOversizedPostSuggestsPublish(t *testing.T) {
 func TestLanesLimitsTheReceipts(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
-	m.want(cli.ExitUsage, "--lanes -1", "inbox", "bob", "--lanes=-1")
+	m.want(cli.ExitUsage, `--lanes "-1"`, "inbox", "bob", "--lanes=-1")
 	f := check.Must(boxfile.Open(t.Context(), m.box("bob"), nil))
 	defer f.Close()
 	check.Must(boxfile.CommitEach(t.Context(), f, []boxfile.Receipt{{Lane: "a"}, {Lane: "b"}, {Lane: "c"}}, (*boxfile.Tx).PutReceipt))

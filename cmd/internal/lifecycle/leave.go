@@ -65,3 +65,14 @@ func CloseInTime(layer interface{ Close(context.Context) error }) error {
 	defer cancel()
 	return layer.Close(ctx)
 }
+
+// ClosedWithin reports whether c is closed within d, and before ctx is canceled.
+func ClosedWithin(ctx context.Context, c <-chan struct{}, d time.Duration) bool {
+	select {
+	case <-c:
+		return true
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return false
+}

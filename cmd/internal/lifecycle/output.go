@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -285,10 +286,7 @@ func (o *output) awaitBriefly() {
 		return
 	}
 	o.mu.Unlock()
-	select {
-	case <-idle:
-	case <-time.After(maxDiagnosticWait):
-	}
+	ClosedWithin(context.Background(), idle, maxDiagnosticWait)
 	o.mu.Lock()
 	if o.idle == idle {
 		o.isBehind = true
@@ -333,10 +331,7 @@ func (o *output) await(stopping <-chan struct{}) {
 func (o *output) poll(idle <-chan struct{}) {
 	began := time.Now()
 	o.mu.Unlock()
-	select {
-	case <-idle:
-	case <-time.After(stallPoll):
-	}
+	ClosedWithin(context.Background(), idle, stallPoll)
 	o.mu.Lock()
 	if o.streams.second.Err() != nil {
 		o.overtime += time.Since(began)

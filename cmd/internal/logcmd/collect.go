@@ -48,9 +48,8 @@ on loopback; ZYRE_INSECURE does not.`,
 		Example: `  zyre log collect --db mesh.db --keep 30d --max-size 20GB
   zyre log collect --db mesh.db --http :8080   # open the link that it prints
   ZYRE_LOG_DSN=postgres://zyre@db.example/log zyre log collect`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := c.check(); err != nil {
+			if err := console.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
 				return err
 			}
 			return c.run(cmd, &flags, &to)
@@ -58,9 +57,9 @@ on loopback; ZYRE_INSECURE does not.`,
 	}
 	to.add(cmd)
 	fs := cmd.Flags()
-	fs.StringVar(&c.keep, "keep", "", "delete records older than this `duration`, such as 12h or 30d (default: keep all)")
-	fs.StringVar(&c.maxSize, "max-size", defaultSize, "delete the oldest records when the database reaches this "+
-		"`size`, at least 1M, such as 20GB; \"none\" disables the limit")
+	cli.DurationVar(fs, &c.age, "keep", 0, "delete records older than this `duration`, such as 12h or 30d (default: keep all)").AtLeast(time.Minute)
+	cli.ParsedVar(fs, "max-size", defaultSize, "delete the oldest records when the database reaches this "+
+		"`size`, at least 1M, such as 20GB; \"none\" disables the limit", c.parseMaxSize)
 	fs.BoolVar(&c.sync, "sync", false, "sync each batch to disk, so that stored records also survive a power failure (SQLite only)")
 	addLogListen(cmd, &c.listen)
 	c.page.add(cmd)
@@ -70,38 +69,23 @@ on loopback; ZYRE_INSECURE does not.`,
 
 // logCollect is a collector with a store.
 type logCollect struct {
-	keep, maxSize string
-	sync          bool
-	listen        string
-	page          pageFlags
+	sync   bool
+	listen string
+	page   pageFlags
 
 	age   time.Duration // 0 means no limit
 	bytes int64         // 0 means no limit
 }
 
-func (c *logCollect) check() (err error) {
-	if c.keep != "" {
-		c.age, err = usertext.ParseDuration(c.keep)
-		if err != nil {
-			return console.Usagef("--keep: %w", err)
-		}
-		if c.age < time.Minute {
-			return console.Usagef("--keep %s: must be at least 1m", c.keep)
-		}
+func (c *logCollect) parseMaxSize(text string) (err error) {
+	if text == "none" {
+		c.bytes = 0
+		return nil
 	}
-	if c.maxSize != "" && c.maxSize != "none" {
-		c.bytes, err = usertext.ParseSize(c.maxSize)
-		if err != nil {
-			return console.Usagef("--max-size: %w", err)
-		}
-		if c.bytes < 1<<20 {
-			return console.Usagef("--max-size %s: must be at least 1M", c.maxSize)
-		}
+	if c.bytes, err = usertext.ParseSize(text); err == nil && c.bytes < 1<<20 {
+		return errors.New("must be at least 1M")
 	}
-	if err := console.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
-		return err
-	}
-	return nil
+	return err
 }
 
 // run collects until the command's context ends.

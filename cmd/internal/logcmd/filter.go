@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -20,76 +22,69 @@ import (
 
 // filterFlags select records of a log.
 type filterFlags struct {
-	since, until string
-	nodes, peers []string
-	groups       []string
-	events       []string
-	level        string
+	parsed store.Filter // without the events and the searches
+	events []string
 	searchFlags
 }
 
 func (f *filterFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.addTimes(cmd)
-	cli.NamesVar(fs, &f.nodes, "node", "", "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
-	cli.NamesVar(fs, &f.peers, "peer", "", "only records about this `peer` (a name, ID or ID prefix); may be repeated")
-	cli.NamesVar(fs, &f.groups, "group", "", "only records about this `group`; may be repeated")
+	cli.NamesVar(fs, &f.parsed.NodeNames, "node", "", "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	cli.NamesVar(fs, &f.parsed.PeerNames, "peer", "", "only records about this `peer` (a name, ID or ID prefix); may be repeated")
+	cli.NamesVar(fs, &f.parsed.Groups, "group", "", "only records about this `group`; may be repeated")
 	fs.StringSliceVar(&f.events, "event", nil, "only these `events`, separated by commas: text (a "+
 		"log line), join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is "+
 		"back), leader, gap (records were lost) or status")
-	fs.StringVar(&f.level, "level", "", "only records at this `level` or a more severe one: error, warning, info or debug")
+	levelVar(fs, &f.parsed.Level, "only records at this `level` or a more severe one: error, warning, info or debug")
 	f.searchFlags.add(cmd)
 }
 
 func (f *filterFlags) addTimes(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringVar(&f.since, "since", "", "only records since this `time`: an age (90s, 3h, 2d) or a timestamp "+
+	timeVar(fs, &f.parsed.Since, "since", "only records since this `time`: an age (90s, 3h, 2d) or a timestamp "+
 		"(2026-03-01T12:00:00Z, '2026-03-01 12:00', 12:00)")
-	fs.StringVar(&f.until, "until", "", "only records before this `time`")
+	timeVar(fs, &f.parsed.Until, "until", "only records before this `time`")
+}
+
+func timeVar(fs *pflag.FlagSet, to *time.Time, name, usage string) {
+	cli.ParsedVar(fs, name, "", usage, func(text string) (err error) {
+		*to, err = parseWhen(text, time.Now())
+		return err
+	})
+}
+
+func levelVar(fs *pflag.FlagSet, to *zrelog.Level, usage string) {
+	cli.ParsedVar(fs, "level", "", usage, func(text string) (err error) {
+		*to, err = zrelog.ParseLevel(text)
+		return err
+	})
+}
+
+// parseEvents parses the values of --event.
+func parseEvents(words []string) (events []zrelog.Event, _ error) {
+	for _, word := range words {
+		e, err := zrelog.ParseEvent(strings.TrimSpace(word))
+		if err != nil {
+			return nil, console.Usagef("--event: %w", err)
+		}
+		events = append(events, e)
+	}
+	return events, nil
 }
 
 // reading calls work with the log and the filter.
 func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(context.Context, *salvage.Store, store.Filter) error) error {
-	return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
-		filter, err := f.filter()
-		if err != nil {
-			return err
-		}
-		if err := f.check(); err != nil {
+	return from.reading(cmd, func(ctx context.Context, s *salvage.Store) (err error) {
+		filter := f.parsed
+		filter.Text, filter.Not = f.text, f.not
+		filter.Events, err = parseEvents(f.events)
+		if err := cmp.Or(err, f.check()); err != nil {
 			return err
 		}
 		defer f.printHint(cmd) // after the records, which would scroll it away
 		return work(ctx, s, filter)
 	})
-}
-
-// filter converts the flags to a store filter.
-func (f *filterFlags) filter() (store.Filter, error) {
-	filter := store.Filter{NodeNames: f.nodes, PeerNames: f.peers, Groups: f.groups, Text: f.text, Not: f.not}
-	now := time.Now()
-	var err error
-	filter.Since, err = parseWhen(f.since, now)
-	if err != nil {
-		return filter, console.Usagef("--since %q: %w", f.since, err)
-	}
-	filter.Until, err = parseWhen(f.until, now)
-	if err != nil {
-		return filter, console.Usagef("--until %q: %w", f.until, err)
-	}
-	for _, word := range f.events {
-		e, err := zrelog.ParseEvent(strings.TrimSpace(word))
-		if err != nil {
-			return filter, console.Usagef("--event: %w", err)
-		}
-		filter.Events = append(filter.Events, e)
-	}
-	if f.level != "" {
-		filter.Level, err = zrelog.ParseLevel(f.level)
-		if err != nil {
-			return filter, console.Usagef("--level: %w", err)
-		}
-	}
-	return filter, nil
 }
 
 func beginsID(id zyre.ID, digits string) bool {
@@ -99,11 +94,8 @@ func beginsID(id zyre.ID, digits string) bool {
 // timeForms are the accepted formats of a time. Those without a zone are in local time.
 var timeForms = []string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02 15:04", "2006-01-02"}
 
-// parseWhen parses a timestamp, or a duration before now. It returns the zero time for "".
+// parseWhen parses a timestamp, or a duration before now.
 func parseWhen(s string, now time.Time) (time.Time, error) {
-	if s == "" {
-		return time.Time{}, nil
-	}
 	span := strings.TrimPrefix(s, "-")
 	if d, err := usertext.ParseDuration(span); err == nil && d >= 0 && strings.ContainsFunc(span, unicode.IsLetter) { // a bare number is not a duration
 		return now.Add(-d), nil

@@ -22,7 +22,6 @@ report their events too, unless you pass --report=false.`,
   zyre log write "pump started"   # add a line
   zyre listen --report=false      # run a node that does not report`,
 		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(logwrite.NewCommand(), newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport(), newLogRotate())
 	return cmd

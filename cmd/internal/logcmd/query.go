@@ -36,12 +36,8 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
   zyre log query --db mesh.db --since 1d --fold
   zyre log query --db mesh.db --text status=500 --not healthz
   zyre log query --db mesh.db --text 'connection refu*' --csv > refused.csv`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case limit < 1:
-				return console.Usagef("--limit %d: must be at least 1", limit)
-			case form.json && form.csv:
+			if form.json && form.csv {
 				return console.Usagef("--json and --csv cannot be used together")
 			}
 			if !console.IsAnyTerminal(cmd.OutOrStdout()) && !cmd.Flags().Changed("limit") { // A program would not read the note below.
@@ -75,7 +71,7 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
 	}
 	from.add(cmd)
 	which.add(cmd)
-	cmd.Flags().IntVar(&limit, "limit", store.DefaultLimit, "print at most `N` records; the default applies only to a terminal")
+	cli.IntVar(cmd.Flags(), &limit, "limit", store.DefaultLimit, "print at most `N` records; the default applies only to a terminal").Positive()
 	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
 	addFold(cmd, &fold)
 	form.add(cmd)
@@ -86,7 +82,7 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
 type recordForm struct{ json, csv bool }
 
 func (f *recordForm) add(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(cmd.Flags(), &f.json)
 	cmd.Flags().BoolVar(&f.csv, "csv", false, "print CSV")
 }
 

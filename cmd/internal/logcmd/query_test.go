@@ -210,7 +210,7 @@ func TestMissingLogIsAnError(t *testing.T) {
 		{"query --not ?! --db " + db, cli.ExitUsage, "no word"},
 		{"tail --not ?!", cli.ExitUsage, "no word"},
 		{"query --text ?! --db " + db, cli.ExitUsage, "no word"},
-		{"query --limit 0 --db " + db, cli.ExitUsage, "--limit 0"},
+		{"query --limit 0 --db " + db, cli.ExitUsage, `--limit "0"`},
 		{"query --json --csv --db " + db, cli.ExitUsage, "cannot be used together"},
 		{"collect --keep 1x --db " + db, cli.ExitUsage, "--keep"},
 		{"collect --keep 1s --db " + db, cli.ExitUsage, "at least 1m"},
@@ -228,7 +228,7 @@ func TestMissingLogIsAnError(t *testing.T) {
 func TestTimesAndSizes(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
 	for s, want := range map[string]time.Time{
-		"": {}, "90s": now.Add(-90 * time.Second), "-2h": now.Add(-2 * time.Hour), "1.5d": now.Add(-36 * time.Hour), "2w": now.Add(-14 * 24 * time.Hour),
+		"90s": now.Add(-90 * time.Second), "-2h": now.Add(-2 * time.Hour), "1.5d": now.Add(-36 * time.Hour), "2w": now.Add(-14 * 24 * time.Hour),
 		"2026-02-01": time.Date(2026, 2, 1, 0, 0, 0, 0, time.Local), "2026-02-01 10:30": time.Date(2026, 2, 1, 10, 30, 0, 0, time.Local),
 		"2026-02-01T10:30:00Z": time.Date(2026, 2, 1, 10, 30, 0, 0, time.UTC), "09:15": time.Date(2026, 3, 1, 9, 15, 0, 0, time.Local),
 	} {

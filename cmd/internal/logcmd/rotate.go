@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"log/slog"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -33,10 +34,7 @@ When the command exits, FILE is complete and no program has it open.`,
 			if args[0] == "" {
 				return console.Usagef("the file name is empty")
 			}
-			log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
-			if err != nil {
-				return err
-			}
+			log := cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn)
 			return logfile.Rotate(cmd.Context(), db, args[0], log)
 		},
 	}

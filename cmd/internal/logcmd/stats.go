@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
@@ -32,7 +31,6 @@ func newLogStats() *cobra.Command {
 that they cover, the log's size, and how many records are known to be missing.`,
 		Example: `  zyre log stats --db mesh.db
   zyre log stats --db mesh.db --json | jq .records`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
 				st, err := s.Stats(ctx)

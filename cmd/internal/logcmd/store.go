@@ -90,10 +90,7 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 // reading opens the log read-only, calls work and closes the log. If the queries of work have skipped damaged
 // records, it returns a store.DamageError.
 func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s *salvage.Store) error) error {
-	log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
-	if err != nil {
-		return err
-	}
+	log := cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn)
 	s, err := f.open(cmd.Context(), openMode{log: log})
 	if err != nil {
 		return err

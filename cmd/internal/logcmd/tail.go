@@ -34,18 +34,14 @@ buffered.`,
   zyre log tail --event exit --event evasive --node alice
   zyre log tail --fold
   zyre log tail --json | jq -r 'select(.level == "ERROR") | .text'`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if tail.end.time < 0 || tail.end.count < 0 {
-				return console.Usagef("--for and --count must not be negative")
-			}
 			return tail.run(cmd, &flags)
 		},
 	}
 	fs := cmd.Flags()
 	cli.DurationVar(fs, &tail.end.time, "for", 0, "stop after this `time` (default: never)")
-	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
-	fs.StringVar(&tail.level, "level", "", "print only records at this `level` or a more severe "+
+	cli.IntVar(fs, &tail.end.count, "count", 0, "stop after `N` records (default: never)")
+	levelVar(fs, &tail.level, "print only records at this `level` or a more severe "+
 		"one: error, warning, info or debug (default: all)")
 	cli.NamesVar(fs, &tail.events, "event", "", "print only this `event`: text (a log line), "+
 		"join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is back), leader, "+
@@ -74,7 +70,7 @@ type logTail struct {
 		time  time.Duration
 		count int
 	} // the limits; 0 means none
-	level   string
+	level   zrelog.Level
 	events  []string
 	nodes   []string
 	search  searchFlags
@@ -121,11 +117,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	}
 	show.guard = hooks.Guard(c.Node())
 	defer flags.ReportMismatches(c.Node(), cmd.ErrOrStderr())()
-	if flags.JSON {
-		sink.out.Ready(c.Node())
-	} else {
-		sink.out.Linef("%s %s collects at %s", sink.pal.Faint(sink.out.Clock()), console.NameWithID(c.Node().Name(), c.Node().ID()), c.Endpoint())
-	}
+	printCollecting(sink.out, sink.pal, c)
 	err = sink.out.Flush()
 	sink.hold.Unlock()
 	switch {
@@ -145,7 +137,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 
 // filter reads the flags that select records.
 func (tail *logTail) filter() (*recordFilter, error) {
-	f := &recordFilter{nodes: tail.nodes}
+	f := &recordFilter{level: tail.level, nodes: tail.nodes}
 	if !tail.history {
 		f.since = time.Now().UnixNano()
 	}
@@ -154,20 +146,8 @@ func (tail *logTail) filter() (*recordFilter, error) {
 		return nil, &console.UsageError{Err: err}
 	}
 	f.search = logsearch.New(tail.search.text, tail.search.not)
-	if tail.level != "" {
-		f.level, err = zrelog.ParseLevel(tail.level)
-		if err != nil {
-			return nil, console.Usagef("--level: %w", err)
-		}
-	}
-	for _, text := range tail.events {
-		e, err := zrelog.ParseEvent(text)
-		if err != nil {
-			return nil, console.Usagef("--event: %w", err)
-		}
-		f.events = append(f.events, e)
-	}
-	return f, nil
+	f.events, err = parseEvents(tail.events)
+	return f, err
 }
 
 // recordFilter selects the records to print.

@@ -35,11 +35,7 @@ to the problem. A name covers all runs of a node.`,
 		Args: cli.Wants(2, 2, "the two nodes A and B"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return from.reading(cmd, func(ctx context.Context, s *salvage.Store) error {
-				times, err := which.filter()
-				if err != nil {
-					return err
-				}
-				t, err := newTrace(ctx, s, times, args)
+				t, err := newTrace(ctx, s, which.parsed, args)
 				if err != nil {
 					return err
 				}
@@ -55,7 +51,7 @@ to the problem. A name covers all runs of a node.`,
 	}
 	from.add(cmd)
 	which.addTimes(cmd)
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(cmd.Flags(), &asJSON)
 	return cmd
 }
 

@@ -91,12 +91,9 @@ func listPeers(peers []zyre.Peer) string {
 	if len(peers) == 0 {
 		return "; no peer is here"
 	}
-	names := make([]string, 0, most+1)
-	for _, p := range peers[:min(most, len(peers))] {
+	names := make([]string, 0, len(peers))
+	for _, p := range peers {
 		names = append(names, console.NameWithID(p.Name, p.ID))
 	}
-	if more := len(peers) - most; more > 0 {
-		names = append(names, fmt.Sprintf("%d more", more))
-	}
-	return "; connected peers: " + strings.Join(names, ", ")
+	return "; connected peers: " + strings.Join(console.Abridge(names, most), ", ")
 }

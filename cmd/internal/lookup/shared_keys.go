@@ -93,10 +93,7 @@ func describeSharedKey(member access.Member, hosts []string) string {
 	if member.Name != "" {
 		what = "The key of " + member.Name
 	}
-	list := strings.Join(hosts[:min(len(hosts), maxNamedHosts)], "; ")
-	if more := len(hosts) - maxNamedHosts; more > 0 {
-		list += fmt.Sprintf("; %d more", more)
-	}
+	list := strings.Join(console.Abridge(hosts, maxNamedHosts), "; ")
 	return fmt.Sprintf("%s is in use on %d hosts: %s.", what, len(hosts), list)
 }
 

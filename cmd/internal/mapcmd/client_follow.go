@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -36,7 +37,7 @@ func (f *follower) run(ctx context.Context) error {
 	f.findOnly = true
 	f.follows = true
 	err := f.awaitSource(ctx)
-	f.awaitRoster(ctx)
+	lookup.AwaitRoster(ctx, f.guard())
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		err = f.step(ctx)
 		_ = clock.Sleep(ctx, retryInterval) // The loop condition checks ctx.

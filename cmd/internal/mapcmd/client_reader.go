@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
@@ -73,7 +74,7 @@ func (r *Client) first(ctx context.Context) (snapshot, error) {
 	if err := r.awaitSource(ctx); err != nil {
 		return snapshot{}, err
 	}
-	r.awaitRoster(ctx)
+	lookup.AwaitRoster(ctx, r.guard())
 	return r.read(ctx)
 }
 

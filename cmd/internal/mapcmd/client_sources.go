@@ -103,23 +103,13 @@ func (r *Client) awaitSource(ctx context.Context) error {
 
 func (r *Client) hasKeeper() bool { return slices.ContainsFunc(r.members(), source.keeps) }
 
-// awaitRoster waits until the node has the newest roster of its peers.
-func (r *Client) awaitRoster(ctx context.Context) {
-	if g := r.guard(); g != nil {
-		select {
-		case <-g.Settled():
-		case <-ctx.Done():
-		}
-	}
-}
-
 // CheckWrite returns an error if the roster does not allow this node to write the key Prefix.
 func (r *Client) CheckWrite(ctx context.Context) error {
 	mayWrite := func() bool { return r.rightsOf(r.Mesh.Node().ID()).Writes(r.Prefix) }
 	if mayWrite() {
 		return nil
 	}
-	r.awaitRoster(ctx)
+	lookup.AwaitRoster(ctx, r.guard())
 	if mayWrite() {
 		return nil
 	}

@@ -38,7 +38,6 @@ stays online before you use the other commands.`,
   zyre map get lobby color
   zyre map watch lobby`,
 		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newGet(), newSet(), newDelete(), newList(), newWatch(), newKeep())
 	return cmd
@@ -236,16 +235,10 @@ write itself.`,
 			return err
 		}
 		lifecycle.PrintsDiagnostics(cmd.Context())
-		if opts.FlushInterval < 0 {
-			return console.Usagef("--flush %v: must not be negative", opts.FlushInterval)
-		}
 		if opts.File == "" {
 			cmd.PrintErrln("zyre: without --file, this map is kept only in memory")
 		}
-		opts.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-		if err != nil {
-			return err
-		}
+		opts.Logger = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			defer WarnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
 			return keep(ctx, m, args[0], opts, out)

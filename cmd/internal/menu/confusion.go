@@ -2,7 +2,6 @@ package menu
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -53,13 +52,7 @@ func isTopicAndText(args []string) bool {
 }
 
 // isOneFile reports whether the only argument is a regular file.
-func isOneFile(args []string) bool {
-	if len(args) != 1 {
-		return false
-	}
-	info, err := os.Stat(args[0])
-	return err == nil && info.Mode().IsRegular()
-}
+func isOneFile(args []string) bool { return len(args) == 1 && disk.IsRegular(args[0]) }
 
 // isTopicFilter reports whether the first argument has a wildcard level, and is not a path.
 func isTopicFilter(args []string) bool {

@@ -65,7 +65,7 @@ func expandBelow(prefix, pattern string) ([]string, error) {
 	rest := pattern[end:]
 	var paths []string
 	for _, name := range names {
-		if rest != "" && !isDirectory(dir+name) {
+		if rest != "" && !disk.IsDir(dir+name) {
 			continue
 		}
 		found, err := expandBelow(dir+name, rest)
@@ -75,11 +75,6 @@ func expandBelow(prefix, pattern string) ([]string, error) {
 		paths = append(paths, found...)
 	}
 	return paths, nil
-}
-
-func isDirectory(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }
 
 // matchingNames returns the names in a directory that match a pattern without separators.

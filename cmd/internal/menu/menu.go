@@ -37,7 +37,7 @@ func New(name string, large Large) *cobra.Command {
 	root := &cobra.Command{Use: name, Short: "Communicate with Zyre nodes on your network"}
 	cli.AddVersionFlag(root)
 	post, inbox, letters := letterCommands()
-	group(root, "talk", "Send and receive messages",
+	cli.AddGroup(root, "Send and receive messages",
 		cmp.Or(large.Chat, unavailableCommand("chat")),
 		suggest(meshcmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(meshcmd.NewShout(), "send", "broadcast"),
@@ -45,13 +45,13 @@ func New(name string, large Large) *cobra.Command {
 		post, inbox, letters,
 		farm.NewServe(), farm.NewCall(large.Charsets),
 		suggest(pipe.NewCommand(), "rpc", "stdio"))
-	group(root, "share", "Share files and state",
+	cli.AddGroup(root, "Share files and state",
 		suggest(publish.NewCommand(), "send", "upload", "share"),
 		suggest(transfer.NewReceive(), "download"),
 		fleet.NewCommand(),
 		track.NewCommand(), filemqcmd.New(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
-	group(root, "look", "Inspect and connect the mesh",
+	cli.AddGroup(root, "Inspect and connect the mesh",
 		suggest(meshcmd.NewPeers(), "members", "nodes", "who"),
 		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
 		suggest(meshcmd.NewListen(), "monitor"), meshcmd.NewPing(), farm.NewServices(),
@@ -59,9 +59,9 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Log, writeOnlyLogCommand()), meshcmd.NewGossip(),
 		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),
 		suggest(cmp.Or(large.MQTT, unavailableCommand("mqtt")), "broker", "mosquitto"))
-	group(root, "secure", "Secure a mesh",
+	cli.AddGroup(root, "Secure a mesh",
 		suggest(rostercmd.New(), "invite", "join", "init"), rostercmd.NewKeygen(), rostercmd.NewKeyring())
-	group(root, "develop", "Develop and test",
+	cli.AddGroup(root, "Develop and test",
 		cmp.Or(large.Demo, unavailableCommand("demo")),
 		cmp.Or(large.Bench, unavailableCommand("bench")),
 		suggest(cmp.Or(large.Tester, unavailableCommand("tester")), "test"))
@@ -78,20 +78,6 @@ func Main(root *cobra.Command) int {
 		expandWildcards(root)
 	}
 	return cli.Main(root)
-}
-
-// group adds commands to root that its help lists under title. Hidden ones need no title.
-func group(root *cobra.Command, id, title string, commands ...*cobra.Command) {
-	for _, cmd := range commands {
-		if cmd.Hidden {
-			continue
-		}
-		cmd.GroupID = id
-		if !root.ContainsGroup(id) {
-			root.AddGroup(&cobra.Group{ID: id, Title: title})
-		}
-	}
-	root.AddCommand(commands...)
 }
 
 // suggest makes the program suggest cmd when a user types one of these words instead.

@@ -20,12 +20,12 @@ func TestEveryCommandIsInItsGroup(t *testing.T) {
 		}
 	}
 	for group, names := range map[string]string{
-		"talk":    "chat whisper shout post inbox letters serve call pipe",
-		"share":   "publish receive inventory track filemq map lease",
-		"look":    "peers top listen ping services doctor log gossip bridge mqtt",
-		"secure":  "roster keygen keyring",
-		"develop": "demo bench tester",
-		"":        "version man",
+		"Send and receive messages":    "chat whisper shout post inbox letters serve call pipe",
+		"Share files and state":        "publish receive inventory track filemq map lease",
+		"Inspect and connect the mesh": "peers top listen ping services doctor log gossip bridge mqtt",
+		"Secure a mesh":                "roster keygen keyring",
+		"Develop and test":             "demo bench tester",
+		"":                             "version man",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			if got, ok := groups[name]; !ok || got != group {

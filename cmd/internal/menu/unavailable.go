@@ -35,6 +35,7 @@ func refusingCommand(name string, why func(*cobra.Command) string) *cobra.Comman
 		Use:                name,
 		Hidden:             true,
 		DisableFlagParsing: true,
+		Args:               cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cmd.PrintErrln("zyre:", why(cmd))
 			return &cli.ExitError{Code: cli.ExitUsage}
@@ -52,7 +53,6 @@ func writeOnlyLogCommand() *cobra.Command {
 		Long:    "Send lines to the mesh's log collectors. To collect or read them, use the full\nzyre program.",
 		Example: `  zyre log write "pump started"`,
 		Args:    cli.NoSuchCommand,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(logwrite.NewCommand())
 	for _, name := range []string{"tail", "collect", "query", "stats", "trace", "export", "rotate"} {

@@ -24,7 +24,6 @@ nodes of CZMQ and C Zyre.`,
   zyre chat --gossip-connect tcp://server.example:5670   # anywhere
   zyre gossip show tcp://server.example:5670             # list known nodes`,
 		Args: cli.Subcommand("serve or show"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newGossipServe(), newGossipShow())
 	return cmd

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,7 +22,7 @@ type hubFlags struct {
 	iface    string
 	security cli.SecurityFlags
 	paths    cli.PathFlags
-	logLevel string
+	logLevel slog.Level
 	limit    time.Duration
 	json     bool
 }
@@ -40,7 +41,6 @@ interrupted.
 		Example: `  zyre gossip serve
   zyre gossip serve --bind tcp://10.0.0.5:9999
   zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: f.serve,
 	}
 	fs := cmd.Flags()
@@ -51,8 +51,8 @@ interrupted.
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	f.security.Add(cmd)
 	f.paths.Add(cmd)
-	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
-	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	cli.LogLevelVar(fs, &f.logLevel, "info")
+	cli.JSONVar(fs, &f.json)
 	return cmd
 }
 
@@ -85,11 +85,8 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	if err := f.paths.Apply(&cfg); err != nil {
 		return cfg, err
 	}
-	if f.limit < 0 {
-		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
-	}
-	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
-	return cfg, err
+	cfg.Logger = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, nil
 }
 
 func (f *hubFlags) start(ctx context.Context, cfg zyre.Config, found func(zyre.GossipFind)) (server, error) {

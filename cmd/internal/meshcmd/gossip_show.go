@@ -30,9 +30,6 @@ whole list within --wait.`,
   zyre gossip show tcp://127.0.0.1:5670 --json | jq -r .value`,
 		Args: cli.Wants(1, -1, "ENDPOINT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if wait <= 0 {
-				return console.Usagef("--wait %v: must be positive", wait)
-			}
 			security, err := secure.Security(cli.IsHubOnHost("", nil, args))
 			if err != nil {
 				return err
@@ -50,9 +47,9 @@ whole list within --wait.`,
 			return showGossip(ctx, out, args, security)
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for a hub")
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for a hub").Positive()
 	secure.Add(cmd)
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(cmd.Flags(), &asJSON)
 	return cmd
 }
 

@@ -56,9 +56,6 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 			return execute.Check(args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if until.time < 0 || until.count < 0 {
-				return console.Usagef("--for and --count must not be negative")
-			}
 			r, err := newReaction(cmd, on, args)
 			if err != nil {
 				return err
@@ -70,7 +67,7 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 	}
 	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")
 	cli.NamesVar(cmd.Flags(), &on, "on", "", "run COMMAND for each `event` of this type; may be repeated")
-	cmd.Flags().IntVar(&until.count, "count", 0, "stop after `N` events (default: never)")
+	cli.IntVar(cmd.Flags(), &until.count, "count", 0, "stop after `N` events (default: never)")
 	flags.Add(cmd)
 	return cmd
 }
@@ -84,9 +81,7 @@ type listenEnd struct {
 }
 
 func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-	if !out.JSON {
-		out.Ready(node)
-	}
+	out.ReadyLine(node)
 	if err := out.Flush(); err != nil {
 		return err
 	}

@@ -39,11 +39,7 @@ NAME). KIND marks leaves, which are listed after the other peers, by name.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if wait < 0 {
-				return console.Usagef("--wait %v: must not be negative", wait)
-			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				round, cancel := context.WithTimeout(ctx, wait)
 				defer cancel()

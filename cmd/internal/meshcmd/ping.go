@@ -34,9 +34,6 @@ reply.`,
   zyre zpinger                        # alias, named after the C tool`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if end < 0 || every < 10*time.Millisecond {
-				return console.Usagef("--for must not be negative, and --every must be at least 10ms")
-			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				ctx, cancel := lifecycle.WithOptionalTimeout(ctx, end)
 				defer cancel()
@@ -46,7 +43,7 @@ reply.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &end, "for", 0, "stop after this `time` (default: never)")
-	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between pings to each peer")
+	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between pings to each peer").AtLeast(10 * time.Millisecond)
 	flags.Add(cmd)
 	return cmd
 }
@@ -104,9 +101,7 @@ type pinger struct {
 }
 
 func (p *pinger) run(ctx context.Context, every time.Duration) error {
-	if !p.out.JSON {
-		p.out.Ready(p.node)
-	}
+	p.out.ReadyLine(p.node)
 	if err := p.out.Flush(); err != nil {
 		return err
 	}

@@ -94,9 +94,6 @@ func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
 	if err := topic.CheckTopic(p.topic); err != nil {
 		return &console.UsageError{Err: err}
 	}
-	if p.wait < 0 {
-		return console.Usagef("--wait %v: must not be negative", p.wait)
-	}
 	if p.lines {
 		p.stdin = cmd.InOrStdin()
 		if len(args) > 1 && !slices.Equal(args[1:], []string{"-"}) {
@@ -148,9 +145,7 @@ func (p *publisher) retain(ctx context.Context, node *zyre.Node, out *console.Pr
 	if err := node.PublishRetained(p.topic, p.payload); err != nil {
 		return err
 	}
-	if !out.JSON {
-		out.Ready(node)
-	}
+	out.ReadyLine(node)
 	out.Object(jsonPublished{Type: "SENT", Topic: p.topic, Retained: true})
 	if err := out.Flush(); err != nil {
 		return err

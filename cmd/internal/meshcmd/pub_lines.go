@@ -53,9 +53,7 @@ func (p *publisher) publishLines(ctx context.Context, n *zyre.Node, all *fanout.
 
 // retainLines makes each line the topic's retained value, and keeps the last one until ctx is done.
 func (p *publisher) retainLines(ctx context.Context, n *zyre.Node, out *console.Printer) error {
-	if !out.JSON {
-		out.Ready(n)
-	}
+	out.ReadyLine(n)
 	_ = out.Flush() // Diagnostics never fail.
 	count, err := p.eachLine(ctx, func(line []byte) error { return n.PublishRetained(p.topic, line) })
 	if err != nil {

@@ -34,7 +34,7 @@ as "zyre serve", accept the message but discard it.`,
   date | zyre whisper bob -`,
 		Args: cli.Wants(2, -1, "PEER TEXT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			text, err := content(cmd, args[1:], wait)
+			text, err := cli.Content(cmd, args[1:])
 			if err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ among them. It names those that do not answer in a warning.`,
 			if err := console.CheckValue("GROUP", zyre.Config{Groups: []string{group}}); err != nil {
 				return err
 			}
-			text, err := content(cmd, args[1:], wait)
+			text, err := cli.Content(cmd, args[1:])
 			if err != nil {
 				return err
 			}
@@ -86,12 +86,4 @@ among them. It names those that do not answer in a warning.`,
 	flags.Add(cmd)
 	flags.CompleteFirst(cmd, cli.GroupNames)
 	return cmd
-}
-
-// content validates --wait and returns the message to send.
-func content(cmd *cobra.Command, words []string, wait time.Duration) ([]byte, error) {
-	if wait < 0 {
-		return nil, console.Usagef("--wait %v: must not be negative", wait)
-	}
-	return cli.Content(cmd, words)
 }

@@ -63,15 +63,12 @@ output is so slow that messages are dropped, the exit code is 1.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &s.duration, "for", 0, "stop after this `time` (default: never)")
-	cmd.Flags().IntVar(&s.count, "count", 0, "stop after `N` messages (default: never)")
+	cli.IntVar(cmd.Flags(), &s.count, "count", 0, "stop after `N` messages (default: never)")
 	flags.Add(cmd)
 	return cmd
 }
 
 func (s *subscriber) check() error {
-	if s.duration < 0 || s.count < 0 {
-		return console.Usagef("--for and --count must not be negative")
-	}
 	for _, filter := range s.filters {
 		if err := topic.CheckFilter(filter); err != nil {
 			return &console.UsageError{Err: err}
@@ -90,9 +87,7 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 			return err
 		}
 	}
-	if !out.JSON {
-		out.Ready(node)
-	}
+	out.ReadyLine(node)
 	if err := out.Flush(); err != nil {
 		return err
 	}

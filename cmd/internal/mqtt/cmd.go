@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -20,7 +19,7 @@ import (
 type command struct {
 	flags      cli.MeshFlags
 	cfg        Config
-	bufferSize string
+	bufferSize int64
 }
 
 // NewCommand returns the command "mqtt".
@@ -61,8 +60,8 @@ see "zyre roster --help".`,
 	fs.StringArrayVar(&c.cfg.ImportRetained, "import-retained", nil, "like --import, but also import the retained messages\nthat match this `filter`, and retain them on the mesh")
 	cli.NamesVar(fs, &c.cfg.Maps, "map", "", "mirror the shared map with this `name` as retained\ntopics; may be repeated")
 	fs.StringVar(&c.cfg.Prefix, "prefix", DefaultPrefix, "`topic` prefix for the online/offline status topics")
-	fs.IntVar(&c.cfg.MaxMessages, "buffer", DefaultMaxMessages, "buffer up to `N` messages in each direction")
-	fs.StringVar(&c.bufferSize, "buffer-size", "64MiB", "maximum `size` of the buffered messages in each direction")
+	cli.IntVar(fs, &c.cfg.MaxMessages, "buffer", DefaultMaxMessages, "buffer up to `N` messages in each direction").Positive()
+	cli.SizeVar(fs, &c.bufferSize, "buffer-size", "64MiB", "maximum `size` of the buffered messages in each direction")
 	fs.StringVar(&broker.User, "user", "", "user `name` at the broker ($MQTT_USER)")
 	cli.PathVar(fs, &broker.PasswordFile, "password-file", "read the password from this `file`\n(default: the value of $MQTT_PASSWORD)")
 	cli.PathVar(fs, &broker.CAFile, "tlsca", "trust only the certificate authorities in this `file`")
@@ -93,9 +92,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	c.flags.ExtraHeaders = map[string]string{Header: c.cfg.Header()}
 	c.flags.Delivery = new(lifecycle.Delivery)
 	return c.flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		if !out.JSON {
-			out.Ready(m.Node())
-		}
+		out.ReadyLine(m.Node())
 		if err := out.Flush(); err != nil {
 			return err
 		}
@@ -112,11 +109,7 @@ func (c *command) check() error {
 	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the topics and bridges of other leaves"); err != nil {
 		return err
 	}
-	size, err := usertext.ParseSize(c.bufferSize)
-	if err != nil {
-		return console.Usagef("--buffer-size: %w", err)
-	}
-	c.cfg.MaxBytes = int(min(size, math.MaxInt/2))
+	c.cfg.MaxBytes = int(min(c.bufferSize, math.MaxInt/2))
 	broker.Password = os.Getenv("MQTT_PASSWORD")
 	if err := c.cfg.Check(); err != nil {
 		return &console.UsageError{Err: err}

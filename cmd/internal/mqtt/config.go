@@ -40,9 +40,6 @@ func (c *Config) Check() error {
 	if max(len(c.Export), len(c.Import)+len(c.ImportRetained), len(c.Maps)) > engine.MaxFilters {
 		return fmt.Errorf("--export, --import and --map can each be given at most %d times; --import-retained counts as --import", engine.MaxFilters)
 	}
-	if c.MaxMessages < 1 || c.MaxBytes < 1 {
-		return errors.New("--buffer and --buffer-size must be positive")
-	}
 	errFilters := cmp.Or(checkFilters("--export", c.Export), checkFilters("--import", c.Import), checkFilters("--import-retained", c.ImportRetained))
 	if err := cmp.Or(errFilters, c.checkPrefix()); err != nil {
 		return err

@@ -61,8 +61,6 @@ func TestConfigCheck(t *testing.T) {
 	text := writeFile(t, filepath.Join(t.TempDir(), "text"), "text")
 	for want, change := range map[string]func(*Config){
 		"at most 256 times":      func(c *Config) { c.Import = slices.Repeat([]string{"a"}, 257) },
-		"--buffer and":           func(c *Config) { c.MaxMessages = 0 },
-		"must be positive":       func(c *Config) { c.MaxBytes = 0 },
 		"--export: zyre":         func(c *Config) { c.Export = []string{"a/#/b"} },
 		"--import: an MQTT":      func(c *Config) { c.Import = []string{"\uffff"} },
 		"shared subscriptions":   func(c *Config) { c.Import = []string{"$share/g/a"} },

@@ -2,13 +2,12 @@ package outfile
 
 import (
 	"bytes"
-	"io"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 )
@@ -30,15 +29,10 @@ const headSize = 64 << 10
 // kindOfContent returns the kind of the file at path by its content. A missing file is Other, and so are
 // devices and pipes, which it does not open.
 func kindOfContent(path string) (Kind, error) {
-	if !isRegular(path) {
+	if !disk.IsRegular(path) {
 		return Other, nil
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return Other, err
-	}
-	defer file.Close() // read-only, so the error does not matter
-	head, err := io.ReadAll(io.LimitReader(file, headSize))
+	head, err := disk.ReadHead(path, headSize)
 	if err != nil {
 		return Other, err
 	}
@@ -68,9 +62,4 @@ func beginsWithKey(text string) bool {
 		}
 	}
 	return false
-}
-
-func isRegular(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }

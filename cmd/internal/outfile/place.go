@@ -32,11 +32,11 @@ func kindOf(name string) (Kind, error) {
 	if kind, err := kindOfContent(name); kind != Other || err != nil {
 		return kind, err
 	}
-	if _, err := os.Stat(name); err == nil && !isRegular(name) {
+	if _, err := os.Stat(name); err == nil && !disk.IsRegular(name) {
 		return Other, nil
 	}
 	target := resolve(name)
-	if isRegular(target) && (disk.Exists(target+"-wal") || disk.Exists(target+"-spool")) {
+	if disk.IsRegular(target) && (disk.Exists(target+"-wal") || disk.Exists(target+"-spool")) {
 		return formats.Database, nil // Its header is damaged or not yet written.
 	}
 	// A store may be a link, so both ends count.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -137,9 +138,7 @@ func (w *Watch) followSilence(id zyre.ID, p *path) {
 		if verdict != Passes || !isStillSilent() || !w.countPass(p) {
 			return
 		}
-		select {
-		case <-time.After(silentInterval):
-		case <-w.ctx.Done():
+		if clock.Sleep(w.ctx, silentInterval) != nil {
 			return
 		}
 	}

@@ -62,7 +62,6 @@ func NewCommand() *cobra.Command {
 		Long:  pipeHelp,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
   zyre pipe --name pump --box pump.db --low-power`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// The last requests of a client that has exited still run.
 			cmd.SetContext(lifecycle.OutlivingOutput(cmd.Context()))

@@ -142,7 +142,8 @@ func (s *session) newReceiver(ctx context.Context, p *receiveParams) (_ *transfe
 		return nil, "", err
 	}
 	r.Drain.Limit = time.Duration(p.Drain)
-	return r, rollout.Runs, r.Drain.Prepare(ctx, s.rawStderr)
+	r.Drain.Prepare(ctx, s.rawStderr)
+	return r, rollout.Runs, nil
 }
 
 // startReceiver runs r until the input has ended, and returns when it is ready. If r fails after that,

@@ -105,12 +105,7 @@ func (p *Job) checkCopies(ctx context.Context, m *service.Mesh, peers []zyre.Pee
 
 // awaitReceivers returns the peers that an ordinary run would send files to.
 func (p *Job) awaitReceivers(ctx context.Context) ([]zyre.Peer, error) {
-	if guard := hooks.Guard(p.node); guard != nil {
-		select {
-		case <-guard.Settled():
-		case <-ctx.Done():
-		}
-	}
+	lookup.AwaitRoster(ctx, hooks.Guard(p.node))
 	if p.To != "" {
 		d := &direct{Job: p, node: p.node, log: cmp.Or(p.Logger, slog.New(slog.DiscardHandler))}
 		notice := time.AfterFunc(p.Wait, func() { fmt.Fprintln(p.Stderr, "zyre: waiting for", console.Escape(p.To)) })

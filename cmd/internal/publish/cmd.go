@@ -97,8 +97,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&p.Force, "force", false, "replace another sender's files, or the mirror of another directory; "+
 		"with --stay, also replace the receivers' version, retry failed commands and resume a stopped roll-out, even if your files are unchanged")
 	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
-	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
-	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
+	cli.IntVar(cmd.Flags(), &p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)").Positive()
+	cli.IntVar(cmd.Flags(), &p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
 	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
 		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")
 	flags.Add(cmd)
@@ -120,10 +120,7 @@ func runResumable(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []
 
 // runPublish checks the flags and runs the command.
 func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []string) (err error) {
-	opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-	if err != nil {
-		return err
-	}
+	opt.Logger = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 	role, err := checkExpect(cmd, &opt)
 	if err != nil {
 		return err
@@ -207,10 +204,6 @@ func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
 	switch {
 	case opt.Role != "" && opt.To != "":
 		return "", console.Usagef("--to sends to one peer, so it cannot be combined with --role")
-	case opt.Batch < 1 && cmd.Flags().Changed("batch"):
-		return "", console.Usagef("--batch %d: must be at least 1", opt.Batch)
-	case opt.MaxFailures < 0:
-		return "", console.Usagef("--max-failures %d: must not be negative", opt.MaxFailures)
 	case opt.Batch == 0 && cmd.Flags().Changed("max-failures"):
 		return "", console.Usagef("--max-failures needs --batch: without it, all devices start at the same time")
 	case opt.Batch > 0 && !selectsDevices:

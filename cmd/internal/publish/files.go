@@ -42,9 +42,6 @@ type publishedFile struct {
 
 // collectFiles checks the arguments and lists the files, before anything is announced to peers.
 func (p *Job) collectFiles(args []string) error {
-	if p.Wait < 0 {
-		return console.Usagef("--wait %v: must not be negative", p.Wait)
-	}
 	name := p.As
 	if name != "" && len(args) > 1 {
 		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))

@@ -56,7 +56,7 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 	}
 	defer close(r.runDone)
 	defer r.persistOrWarn()
-	r.awaitRoster(ctx)
+	lookup.AwaitRoster(ctx, hooks.Guard(r.node)) // A publisher may have been removed while the device was off.
 	for ctx.Err() == nil {
 		var job *engine.Job
 		r.apply(func() { job = r.engine.Next() })
@@ -73,17 +73,6 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 		r.persistOrWarn()
 		if ok && !report(outcome) {
 			return
-		}
-	}
-}
-
-// awaitRoster waits until the node has compared its roster with those of its peers, because a
-// publisher may have been removed while the device was off.
-func (r *Receiver) awaitRoster(ctx context.Context) {
-	if guard := hooks.Guard(r.node); guard.Policy().IsRoster() {
-		select {
-		case <-guard.Settled():
-		case <-ctx.Done():
 		}
 	}
 }

@@ -49,7 +49,6 @@ type Publishing struct {
 // node must be in NumbersGroup. It is safe for concurrent use.
 type Publisher struct {
 	Publishing
-	mesh      *service.Mesh
 	node      *zyre.Node
 	content   *content.Content
 	service   *service.Service
@@ -88,7 +87,7 @@ type publication struct {
 // NewPublisher starts to answer receivers. Call it before c publishes a file, and call Close before
 // c is closed.
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
-	p = &Publisher{Publishing: how, mesh: m, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
+	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
 	p.recorders.Guard = hooks.Guard(p.node)
 	p.wasOffered = map[engine.Slot]bool{}
 	p.labeled = map[string]string{}

@@ -84,10 +84,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)
 	isUnknown := err != nil || isUnknownRole
 	if guard := hooks.Guard(t.node); isUnknown && guard.Policy().IsRoster() {
-		select { // a peer may have a newer roster
-		case <-guard.Settled():
-		case <-ctx.Done():
-		}
+		lookup.AwaitRoster(ctx, guard)
 		err = t.resolveDevices()
 	}
 	if err == nil && plan.Role != "" {

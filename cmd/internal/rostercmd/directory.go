@@ -79,7 +79,6 @@ func newLeave() *cobra.Command {
 without security. The member stays in the owner's roster until the owner runs
 "zyre roster remove".`,
 		Example: "  zyre roster leave",
-		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			dir, err := flags.RosterDir()
 			if err != nil {

@@ -27,8 +27,8 @@ type fleetFlags struct {
 }
 
 func (f *fleetFlags) add(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&f.count, "count", 0, "admit up to this `number` of devices with one code")
-	cli.DurationVar(cmd.Flags(), &f.lifetime, "for", 0, "with --count or --extend, the `time` for which the code is valid (default 10m)")
+	cli.IntVar(cmd.Flags(), &f.count, "count", 0, "admit up to this `number` of devices with one code").Between(1, rosterfile.MaxMembers-1)
+	cli.DurationVar(cmd.Flags(), &f.lifetime, "for", 0, "with --count or --extend, the `time` for which the code is valid (default 10m)").Positive()
 	cmd.Flags().BoolVar(&f.revoke, "revoke", false, "end the invitation that --count has saved for NAME, for good")
 	cmd.Flags().BoolVar(&f.extend, "extend", false, "keep the saved code, with --count as the new total and --for from now")
 	cmd.Flags().BoolVar(&f.previous, "previous", false, "with --extend, first swap the saved code with the one that it replaced")
@@ -37,19 +37,14 @@ func (f *fleetFlags) add(cmd *cobra.Command) {
 
 func (f *fleetFlags) check(cmd *cobra.Command) error {
 	has := cmd.Flags().Changed
-	isValidCount := f.count >= 1 && f.count < rosterfile.MaxMembers
 	switch {
 	case f.revoke: // the other flags are accepted, so that --revoke can be added to the original command
 	case f.previous && !f.extend:
 		return console.Usagef("--previous requires --extend")
-	case has("count") && !isValidCount:
-		return console.Usagef("--count %d: must be 1 to %d", f.count, rosterfile.MaxMembers-1)
 	case has("for") && !has("count") && !f.extend && f.readmit != "":
 		return console.Usagef("--for requires --extend to change the saved invitation")
 	case has("for") && !has("count") && !f.extend:
 		return console.Usagef("--for requires --count: a code for one device is valid for %.0f minutes", roster.InviteTime.Minutes())
-	case has("for") && f.lifetime <= 0:
-		return console.Usagef("--for %v: must be positive", f.lifetime)
 	}
 	return nil
 }

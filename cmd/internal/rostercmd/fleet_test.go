@@ -44,7 +44,7 @@ func TestBadFleetFlags(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	dir := meshtest.NewRoster(t, "").Dir("owner")
-	n.want(cli.ExitUsage, "must be 1 to 9999", dir, "invite", "s", "--count", "0")
+	n.want(cli.ExitUsage, "must be between 1 and 9999", dir, "invite", "s", "--count", "0")
 	n.want(cli.ExitUsage, "requires --count", dir, "invite", "s", "--for", "1h")
 	n.want(cli.ExitUsage, "must be positive", dir, "invite", "s", "--count", "1", "--for", "0s")
 	n.want(cli.ExitUsage, "--serial is empty", dir, "join", "CODE", "--serial", "")

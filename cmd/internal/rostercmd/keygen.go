@@ -66,7 +66,7 @@ read it. Otherwise, it is printed.`,
 	}
 	cmd.Flags().StringVar(&name, "name", "", "`name` of the owner, to store in the certificate")
 	cmd.Flags().BoolVar(&passphrase, "passphrase", false, "generate a passphrase instead of a key pair")
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(cmd.Flags(), &asJSON)
 	return cmd
 }
 

@@ -29,7 +29,6 @@ revoke peers without restarting them.`,
   zyre keyring list friends
   zyre keyring revoke friends carol`,
 		Args: cli.Subcommand("list, allow or revoke"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	list := &cobra.Command{
 		Use: "list KEYRING", Short: "Print the allowed keys", Args: cli.Paths(1, 1, "KEYRING"),
@@ -48,7 +47,7 @@ revoke peers without restarting them.`,
 			return out.Flush()
 		},
 	}
-	list.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(list.Flags(), &asJSON)
 	cmd.AddCommand(list, newKeyringAllow(), newKeyringRevoke())
 	return cmd
 }

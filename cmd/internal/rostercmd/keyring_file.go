@@ -16,11 +16,6 @@ import (
 // keyringFile is the path of a keyring: a file of keys, or a directory.
 type keyringFile string
 
-func (r keyringFile) isDir() bool {
-	info, err := os.Stat(string(r))
-	return err == nil && info.IsDir()
-}
-
 // allow adds who, and returns false if the key is already listed.
 func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 	if strings.ContainsFunc(who.Name, func(c rune) bool { return c < ' ' || c == 0x7f }) {
@@ -35,7 +30,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 			return false, nil
 		}
 	}
-	if !r.isDir() {
+	if !disk.IsDir(string(r)) {
 		text, err := r.lines()
 		if err != nil {
 			return false, err
@@ -80,7 +75,7 @@ const maxKeyring = 8 << 20
 // empty, because nodes keep using the last content of a deleted keyring. In a directory, files that
 // become empty are removed.
 func (r keyringFile) revoke(is func(curve.Listed) bool) (revoked []curve.Listed, err error) {
-	if !r.isDir() {
+	if !disk.IsDir(string(r)) {
 		return r.revokeIn(string(r), is, false)
 	}
 	files, err := os.ReadDir(string(r))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/roster"
 )
@@ -21,7 +20,6 @@ least one node that this host can reach, and "away" otherwise. The command also
 synchronizes the roster with the members that are online.`,
 		Example: `  zyre roster list
   zyre roster list --json | jq -r 'select(.present == false).name'`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error { return m.read(cmd, printList) },
 	}
 	m.add(cmd)

@@ -26,7 +26,6 @@ join a mesh encrypt their traffic and connect only to members.`,
   zyre roster rules rules.txt
   zyre roster remove gw`,
 		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newInit(), newInvite(), newJoin(), newAdd(), newList(), newRemove(), newRoles(), newRules(), newLeave())
 	return cmd

@@ -191,10 +191,4 @@ func printHolders(out *console.Printer, dir string, have []string) error {
 	return out.Flush()
 }
 
-func listNames(names []string) string {
-	text := console.Escape(strings.Join(names[:min(len(names), maxListed)], ", "))
-	if more := len(names) - maxListed; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
-}
+func listNames(names []string) string { return console.Escape(console.List(names, maxListed)) }

@@ -40,9 +40,9 @@ var sources = []source{
 // The names of the files in which the program stores secrets. A * stands for any text.
 var (
 	boxNames    = []string{formats.DefaultBox + "*", "publish-*.db*"}
-	configNames = append([]string{"publish.key"}, boxNames...) // in Locations.Config
-	keyNames    = []string{"*_secret", "publish.key"}          // certificates with a secret key
-	rosterNames = []string{formats.RosterSigningKey}           // in addition to the certificate
+	configNames = append([]string{formats.PublisherKey}, boxNames...) // in Locations.Config
+	keyNames    = []string{"*_secret", formats.PublisherKey}          // certificates with a secret key
+	rosterNames = []string{formats.RosterSigningKey}                  // in addition to the certificate
 	chatNames   = []string{formats.ChatIdentity, formats.ChatHistory, formats.ChatLink, formats.ChatWindow}
 	// passphraseNames include temporary files and damaged copies.
 	passphraseNames = []string{formats.ChatPassphrase + "*", formats.ChatPassphrases + "*"}

@@ -38,7 +38,6 @@ only the loopback interface.`,
 		Example: `  zyre keygen --passphrase lab.token   # once; copy the file to all machines
   ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester agent --name lab1
   zyre tester agent --name here --interface lo --team mine`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			lifecycle.CatchUrgentSignals(cmd.Context()) // A suspended child process would not exit by itself.
 			cfg, err := flags.Config(cmd.ErrOrStderr())

@@ -67,10 +67,11 @@ namespaces. There are complete examples at
   zyre tester app --check 'cmp host-1/state host-2/state' -- python3 app.py
   zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp
   zyre tester app --plan faults.plan --workload ./client -- ./myapp`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Command = args
 			o.Program = programWords()
-			if err := o.validate(cmd); err != nil {
+			if err := o.validate(); err != nil {
 				return err
 			}
 			if err := o.chooseFaults(cmd); err != nil {
@@ -90,8 +91,8 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.SetInterspersed(false) // flags after COMMAND belong to it
-	fs.IntVar(&o.Hosts, "hosts", apptest.DefaultHosts, "`number` of hosts")
-	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` during which faults are injected")
+	cli.IntVar(fs, &o.Hosts, "hosts", apptest.DefaultHosts, "`number` of hosts").Between(1, apptest.MaxHosts)
+	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` during which faults are injected").Between(apptest.MinDuration, apptest.MaxDuration)
 	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` that determines the faults (default: random)")
 	fs.StringVar(&o.faults, "faults", "all", "comma-separated `list` of faults: split (partition), "+
 		"cut (one-way block), loss, slow (low bandwidth), freeze, kill, address (IP change), delay, "+
@@ -103,35 +104,25 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
 	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
 	fs.StringVar(&o.Ready, "ready", "", "shell `command` that must exit with code 0 before the workload and the faults start")
-	cli.DurationVar(fs, &o.ReadyTimeout, "ready-timeout", time.Minute, "`time` within which --ready must pass")
+	cli.DurationVar(fs, &o.ReadyTimeout, "ready-timeout", time.Minute, "`time` within which --ready must pass").Positive()
 	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run as a client during the faults; it gets SIGTERM when they end")
 	fs.StringVar(&o.Check, "check", "", "shell `command` that must exit with code 0 after the faults")
-	fs.IntVar(&o.FatalExit, "fatal-exit", 0, "fail the test without a retry if the check exits with this `code`, as for lost data")
-	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
+	cli.IntVar(fs, &o.FatalExit, "fatal-exit", 0, "fail the test without a retry if the check exits with this `code`, as for lost data").Between(1, apptest.MaxExitCode)
+	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass").Positive()
 	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
 	cli.PathVar(fs, &o.From, "from", "start with a copy of this `directory`, or \"empty\", instead of the files in --dir; "+
 		"these stay unchanged, and the new ones are kept in DIR.2, DIR.3 and so on")
 	cli.PathVar(fs, &o.html, "html", "write an HTML report to this `file`")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 }
 
 // validate checks the values of the flags.
-func (o *appOptions) validate(cmd *cobra.Command) error {
+func (o *appOptions) validate() error {
 	switch {
-	case o.Hosts < 1 || o.Hosts > apptest.MaxHosts:
-		return console.Usagef("--hosts %d: must be from 1 to %d", o.Hosts, apptest.MaxHosts)
-	case o.Duration < apptest.MinDuration || o.Duration > apptest.MaxDuration:
-		return console.Usagef("--duration %v: must be from 1s to 24h", o.Duration)
-	case o.Settle <= 0:
-		return console.Usagef("--settle %v: must be positive", o.Settle)
-	case cmd.Flags().Changed("fatal-exit") && (o.FatalExit < 1 || o.FatalExit > apptest.MaxExitCode):
-		return console.Usagef("--fatal-exit %d: must be from 1 to %d", o.FatalExit, apptest.MaxExitCode)
 	case o.FatalExit != 0 && o.Check == "":
 		return console.Usagef("--fatal-exit needs --check")
 	case o.From != "" && o.Dir == "":
 		return console.Usagef("--from needs --dir")
-	case o.ReadyTimeout <= 0:
-		return console.Usagef("--ready-timeout %v: must be positive", o.ReadyTimeout)
 	case !strings.EqualFold(o.link, "lan") && !strings.EqualFold(o.link, "wifi"):
 		return console.Usagef("--link %q: must be lan or wifi", o.link)
 	}

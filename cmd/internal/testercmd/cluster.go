@@ -53,7 +53,6 @@ is killed, the next run removes them.`,
 		Example: `  zyre tester cluster --list
   zyre tester cluster --quick
   zyre tester cluster --scenario cut-in-5s --scenario renumber --hosts 7`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			if list {
@@ -72,21 +71,17 @@ is killed, the next run removes them.`,
 	fs.StringArrayVar(&o.scenarios, "scenario", nil, "run the scenario with this `name`; may be repeated (default: all)")
 	fs.BoolVar(&list, "list", false, "list the scenarios")
 	fs.BoolVar(&o.quick, "quick", false, "run a subset that takes about a minute")
-	fs.IntVar(&o.hosts, "hosts", 5, "`number` of hosts")
-	fs.IntVar(&o.parallel, "parallel", 4, "`number` of scenarios to run concurrently")
+	cli.IntVar(fs, &o.hosts, "hosts", 5, "`number` of hosts").Between(cluster.MinHosts, cluster.MaxHosts)
+	cli.IntVar(fs, &o.parallel, "parallel", 4, "`number` of scenarios to run concurrently").Between(1, 32)
 	fs.Uint64Var(&o.seed, "seed", 1, "random `seed`")
 	cli.PathVar(fs, &o.trace, "trace", "write SCENARIO.trace to this `directory`, for zyre tester show")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 
 // chosen returns the scenarios to run. Its errors are usage errors.
 func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 	switch {
-	case o.hosts < cluster.MinHosts || o.hosts > cluster.MaxHosts:
-		return nil, console.Usagef("--hosts %d: expected a number from %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
-	case o.parallel < 1 || o.parallel > 32:
-		return nil, console.Usagef("--parallel %d: expected a number from 1 to 32", o.parallel)
 	case o.quick && len(o.scenarios) > 0:
 		return nil, console.Usagef("--quick and --scenario cannot be used together")
 	case len(o.scenarios) > 0:

@@ -41,31 +41,22 @@ counted but do not fail the test. If a node crashes, the command exits.
 --seed reproduces the corruption of each connection, but not network timing.`,
 		Example: `  zyre tester mutate --secure
   zyre tester mutate --nodes 10 --duration 5m --seed 7`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if o.Nodes < 2 || o.Nodes > tamper.MaxNodes {
-				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.Nodes, tamper.MaxNodes)
-			}
-			if o.Duration < time.Second || o.Settle < time.Second {
-				return console.Usagef("--duration and --settle must be at least 1s")
-			}
 			if err := lifecycle.EnoughFiles(2 * o.Nodes); err != nil { // a proxied connection needs twice the sockets
 				return err
-			}
-			if !cmd.Flags().Changed("seed") {
-				o.Seed = rand.Uint64N(1_000_000)
 			}
 			return o.run(cmd)
 		},
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.IntVar(&o.Nodes, "nodes", 6, "`number` of nodes")
-	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "corrupt traffic for this `time`")
-	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` allowed for all nodes to reconnect at the end")
+	cli.IntVar(fs, &o.Nodes, "nodes", 6, "`number` of nodes").Between(2, tamper.MaxNodes)
+	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "corrupt traffic for this `time`").AtLeast(time.Second)
+	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` allowed for all nodes to reconnect at the end").AtLeast(time.Second)
 	fs.Uint64Var(&o.Seed, "seed", 0, "random `seed` (default: chosen at random)")
+	o.Seed = rand.Uint64N(1_000_000) // unless the flag is given
 	fs.BoolVar(&o.Secure, "secure", false, "encrypt all connections")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 

@@ -75,7 +75,7 @@ Identify a node by its name or by a prefix of its ID. --kind accepts:
 	cli.PathVar(fs, &o.svg, "svg", "write the diagram to this `file` as SVG")
 	fs.BoolVar(&o.check, "check", false, "check the trace against the library's guarantees")
 	fs.BoolVar(&o.sync, "simulated", false, "with --check: apply the stricter rules for traces from zyre tester sim")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 

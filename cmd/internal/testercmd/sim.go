@@ -52,16 +52,9 @@ prints it as a regression test for the node/testdata directory of this library.`
   zyre tester sim --seeds 1000 --profile hostile
   zyre tester sim --nodes 100 --duration 10m --profile wifi --seed 1
   zyre tester sim --seed 42 --trace 42.trace && zyre tester show 42.trace`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if o.seeds < 1 {
-				return console.Usagef("--seeds %d: must be at least 1", o.seeds)
-			}
 			if o.trace != "" && o.seeds > 1 {
 				return console.Usagef("--trace requires a single seed")
-			}
-			if !cmd.Flags().Changed("seed") {
-				o.seed = rand.Uint64N(1_000_000_000)
 			}
 			if _, err := tester.Draw(o.seed, o.options()); err != nil {
 				return console.Usagef("%v", err)
@@ -73,14 +66,15 @@ prints it as a regression test for the node/testdata directory of this library.`
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.IntVar(&o.nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
+	cli.IntVar(fs, &o.nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
 	cli.DurationVar(fs, &o.duration, "duration", 0, "inject faults for this virtual `time` (default: random, 8 s to 20 s)")
 	fs.Uint64Var(&o.seed, "seed", 0, "random `seed` (default: chosen at random)")
-	fs.IntVar(&o.seeds, "seeds", 1, "`number` of consecutive seeds to run, starting at --seed")
+	o.seed = rand.Uint64N(1_000_000_000) // unless the flag is given
+	cli.IntVar(fs, &o.seeds, "seeds", 1, "`number` of consecutive seeds to run, starting at --seed").Positive()
 	fs.StringVar(&o.profile, "profile", "", "`kind` of network: lan, wifi, phone or hostile (default: random)")
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
 	fs.BoolVar(&o.shrink, "shrink", false, "minimize a failing scenario, and print it as a script")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 

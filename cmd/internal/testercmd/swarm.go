@@ -47,18 +47,8 @@ must connect to each other.
 --seed reproduces what happens to each node, but not network timing.`,
 		Example: `  zyre tester swarm
   zyre tester swarm --nodes 60 --duration 2m --seed 7 --trace swarm.trace`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			lifecycle.CatchUrgentSignals(cmd.Context()) // A suspended child process would not exit by itself.
-			if o.nodes < 2 || o.nodes > maxSwarmNodes {
-				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.nodes, maxSwarmNodes)
-			}
-			if o.duration < time.Second || o.settle < time.Second {
-				return console.Usagef("--duration and --settle must be at least 1s")
-			}
-			if !cmd.Flags().Changed("seed") {
-				o.seed = rand.Uint64N(1_000_000)
-			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			err := withTrace(cmd, o.trace, func(w *trace.Writer) error {
 				return o.run(cmd, out, w)
@@ -68,12 +58,13 @@ must connect to each other.
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.IntVar(&o.nodes, "nodes", 20, "`number` of nodes")
-	cli.DurationVar(fs, &o.duration, "duration", 30*time.Second, "start and stop nodes for this `time`")
-	cli.DurationVar(fs, &o.settle, "settle", 3*time.Second, "`time` allowed for all nodes to connect at the end")
+	cli.IntVar(fs, &o.nodes, "nodes", 20, "`number` of nodes").Between(2, maxSwarmNodes)
+	cli.DurationVar(fs, &o.duration, "duration", 30*time.Second, "start and stop nodes for this `time`").AtLeast(time.Second)
+	cli.DurationVar(fs, &o.settle, "settle", 3*time.Second, "`time` allowed for all nodes to connect at the end").AtLeast(time.Second)
 	fs.Uint64Var(&o.seed, "seed", 0, "random `seed` (default: chosen at random)")
+	o.seed = rand.Uint64N(1_000_000) // unless the flag is given
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
-	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 

@@ -41,22 +41,12 @@ they find any.`,
   zyre tester mutate --secure
   zyre tester cluster --quick`,
 		Args: cli.Subcommand("app, inject, sim, swarm, mutate, cluster, agent, run or show"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	addGroup(cmd, "Test your program", newTesterApp(), newTesterInject())
-	addGroup(cmd, "Test this library",
+	cli.AddGroup(cmd, "Test your program", newTesterApp(), newTesterInject())
+	cli.AddGroup(cmd, "Test this library",
 		newTesterSim(), newTesterSwarm(), newTesterMutate(), newTesterCluster(), newTesterAgent(), newTesterRun(), newTesterShow())
 	cmd.AddCommand(newTesterHouse())
 	return cmd
-}
-
-// addGroup adds commands that the help lists under title.
-func addGroup(parent *cobra.Command, title string, commands ...*cobra.Command) {
-	parent.AddGroup(&cobra.Group{ID: title, Title: title})
-	for _, cmd := range commands {
-		cmd.GroupID = title
-	}
-	parent.AddCommand(commands...)
 }
 
 // newTesterHouse returns the hidden command that testers use to run nodes in a child process, which
@@ -66,7 +56,6 @@ func newTesterHouse() *cobra.Command {
 		Use:    "house",
 		Short:  "Run nodes on behalf of a tester process",
 		Hidden: true,
-		Args:   cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return actor.Serve(cmd.InOrStdin(), cmd.OutOrStdout())
 		},

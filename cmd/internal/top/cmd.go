@@ -39,24 +39,17 @@ per peer instead.`,
 		Example: `  zyre top
   zyre top --group CHAT --every 500ms
   zyre top --json --count 1 | jq -r 'select(.rtt_us > 9000).name'`,
-		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case every < minTopInterval:
-				return console.Usagef("--every %v: must be at least %v", every, minTopInterval)
-			case count < 0:
-				return console.Usagef("--count %d: must not be negative", count)
-			}
 			in, inOK := cmd.InOrStdin().(*os.File)
 			onTerminal := inOK && term.IsTerminal(int(in.Fd())) && console.IsTerminal(cmd.OutOrStdout()) && !flags.JSON
 			if onTerminal && !cmd.Flags().Changed("log-level") {
-				flags.LogLevel = "off" // Log lines would corrupt the screen.
+				flags.LogLevel = cli.LogOff // Log lines would corrupt the screen.
 			}
 			return runTop(cmd, &flags, onTerminal && count == 0, every, count)
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between updates")
-	cmd.Flags().IntVar(&count, "count", 0, "exit after printing this `number` of tables (default: never)")
+	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between updates").AtLeast(minTopInterval)
+	cli.IntVar(cmd.Flags(), &count, "count", 0, "exit after printing this `number` of tables (default: never)")
 	flags.Add(cmd)
 	return cmd
 }

@@ -2,6 +2,7 @@ package track
 
 import (
 	"github.com/spf13/cobra"
+	"log/slog"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -46,7 +47,7 @@ All rules are in
 func NewCommand() *cobra.Command {
 	var t Mirror
 	var asJSON bool
-	var logLevel string
+	var logLevel slog.Level
 	cmd := &cobra.Command{
 		Use:   "track SRC DST",
 		Short: "Keep a copy of a directory up to date",
@@ -59,10 +60,7 @@ func NewCommand() *cobra.Command {
 			t.Source = args[0]
 			t.Dest = args[1]
 			t.Archive = t.Archive || t.Prune
-			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
-			if err != nil {
-				return err
-			}
+			log := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			transfer.DeclareMirrorOutput(cmd.Context(), asJSON)
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return t.Run(cmd.Context(), transfer.NewPrinter(out, cmd.OutOrStdout()), log)
@@ -76,7 +74,7 @@ func NewCommand() *cobra.Command {
 	fs.BoolVar(&t.Adopt, "adopt", false, "treat the files in DST that are identical to their source as copies from now on")
 	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")
 	cli.DurationVar(fs, &t.Limit, "for", 0, "stop after this `time` (default: never)")
-	fs.StringVar(&logLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn, error or off")
-	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.LogLevelVar(fs, &logLevel, "warn")
+	cli.JSONVar(fs, &asJSON)
 	return cmd
 }

@@ -61,9 +61,6 @@ func (t *Mirror) storeConfig(dir string, log *slog.Logger) dirstore.Config {
 
 // check validates the directories, and creates Dest.
 func (t *Mirror) check() error {
-	if t.Limit < 0 {
-		return console.Usagef("--for %v: must not be negative", t.Limit)
-	}
 	info, err := os.Stat(t.Source)
 	if err != nil {
 		return err

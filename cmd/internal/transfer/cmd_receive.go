@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 
@@ -88,10 +87,7 @@ func NewReceive() *cobra.Command {
 			if err := refuseOpenMesh(&flags, len(args) > 1, keeps.Archive, bounds.IsSelective()); err != nil {
 				return err
 			}
-			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-			if err != nil {
-				return err
-			}
+			log := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
 			if err != nil {
 				return err
@@ -103,9 +99,7 @@ func NewReceive() *cobra.Command {
 			}
 			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
 			*hooks.Of(&opt) = keeps
-			if err := bounds.Apply(&opt); err != nil {
-				return err
-			}
+			bounds.Apply(&opt)
 			if ask {
 				r.Asker, err = NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done())
 				if err != nil {
@@ -134,7 +128,7 @@ func NewReceive() *cobra.Command {
 
 func (r *Receiver) addFlags(fs *pflag.FlagSet) {
 	cli.DurationVar(fs, &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
-	fs.IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
+	cli.IntVar(fs, &r.Count, "count", 0, "stop after `N` files (default: never)")
 	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first mirror with most of its paths; may be repeated")
 	fs.StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(fs, &r.Drain.Limit)
@@ -142,9 +136,6 @@ func (r *Receiver) addFlags(fs *pflag.FlagSet) {
 
 // checkReceiveFlags checks and completes the flags that r and keeps contain.
 func checkReceiveFlags(cmd *cobra.Command, r *Receiver, keeps *hooks.ContentOptions) error {
-	if r.Deadline.Limit < 0 || r.Count < 0 {
-		return console.Usagef("--for and --count must not be negative")
-	}
 	r.VersionFile = console.ExpandHome(r.VersionFile)
 	if !keeps.Archive && len(r.Adopt) > 0 {
 		return console.Usagef("--adopt needs --archive, because only such a receiver accepts a mirror")
@@ -215,5 +206,6 @@ func prepareCommand(cmd *cobra.Command, r *Receiver, args []string, asJSON bool)
 		r.Command.Stdout = r.Command.Stderr
 	}
 	r.Command.Inbox, err = filepath.Abs(r.Dir)
-	return rollout.Runs, cmp.Or(err, r.Drain.Prepare(cmd.Context(), cmd.ErrOrStderr()))
+	r.Drain.Prepare(cmd.Context(), cmd.ErrOrStderr())
+	return rollout.Runs, err
 }

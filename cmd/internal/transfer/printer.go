@@ -10,37 +10,31 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
-// ProgressInterval is the shortest time between two progress reports.
-const ProgressInterval = 250 * time.Millisecond
+// progressInterval is the shortest time between two progress reports.
+const progressInterval = 250 * time.Millisecond
 
 const barCells = 20
 
-// BarText returns the progress of a file as one line of at most width columns.
-func BarText(ev *filemq.Event, rate int64, width int) string {
-	state := usertext.Size(ev.Offset) + " " + usertext.Size(rate) + "/s"
-	if size := ev.Entry.Size; size > 0 {
-		at := min(ev.Offset, size)
+// barText returns the progress of a file as one line of at most width columns.
+func barText(file string, at, size, rate int64, width int) string {
+	state := usertext.Size(at) + " " + usertext.Size(rate) + "/s"
+	if size > 0 {
+		at = min(at, size)
 		done := int(at * barCells / size)
 		state = fmt.Sprintf("[%s%s] %d%% of %s %s/s", strings.Repeat("#", done), strings.Repeat(".", barCells-done),
 			at*100/size, usertext.Size(size), usertext.Size(rate))
 	}
-	return console.FitEnd(console.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
+	return console.FitEnd(console.Escape(file), max(width-len(state)-2, 0)) + " " + state
 }
 
 // maxListed is how many names ShortList prints.
 const maxListed = 10
 
 // ShortList joins the first maxListed names, and counts the others.
-func ShortList(names []string) string {
-	if len(names) <= maxListed {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
-}
+func ShortList(names []string) string { return console.List(names, maxListed) }
 
 // Printer prints transfer events. On a terminal, the last line is a progress bar, which is cleared
 // before anything else is printed. It is not safe for concurrent use.
@@ -48,9 +42,10 @@ type Printer struct {
 	*console.Printer
 	// LabelOf, if not nil, returns the label of the version that an event is about.
 	LabelOf func(*content.Event) string
+	// Bar is the terminal that shows the progress bar, or nil.
+	Bar io.Writer
 
 	queue        <-chan content.Event // see Batch
-	bar          io.Writer            // nil: no terminal
 	shown        bool                 // the bar is on the terminal
 	lastProgress time.Time            // when progress was last printed
 	file         string               // the file of that progress
@@ -62,7 +57,7 @@ type Printer struct {
 func NewPrinter(out *console.Printer, w io.Writer) *Printer {
 	p := &Printer{Printer: out}
 	if console.IsTerminal(w) && !out.JSON {
-		p.bar = w
+		p.Bar = w
 	}
 	return p
 }
@@ -70,7 +65,7 @@ func NewPrinter(out *console.Printer, w io.Writer) *Printer {
 // Batch lets the lines of events share one write while more events are queued, except on a terminal. The
 // caller must keep passing the events to PrintEvent until it calls end, which sets *err unless that is set.
 func (p *Printer) Batch(events <-chan content.Event) (end func(err *error)) {
-	if p.bar == nil {
+	if p.Bar == nil {
 		p.queue = events
 	}
 	return func(err *error) {
@@ -118,7 +113,7 @@ func (p *Printer) PrintEvent(ev *content.Event) error {
 	return p.flushBatch()
 }
 
-// Progress prints the progress of a file, at most once per ProgressInterval. at is the number of
+// Progress prints the progress of a file, at most once per progressInterval. at is the number of
 // bytes transferred, and size is the total. With --json, it prints asJSON instead of a bar.
 func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
 	now := p.Now()
@@ -127,24 +122,23 @@ func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
 		p.began = now
 		p.from = at
 	}
-	if now.Sub(p.lastProgress) < ProgressInterval {
+	if now.Sub(p.lastProgress) < progressInterval {
 		return p.flushBatch()
 	}
 	p.lastProgress = now
 	p.Object(asJSON)
-	if p.bar != nil {
+	if p.Bar != nil {
 		rate := float64(at-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		is := filemq.Event{Path: file, Offset: at, Entry: filemq.Entry{Size: size}}
-		p.draw(BarText(&is, int64(rate), console.PageWidthOf(p.bar)))
+		p.draw(barText(file, at, size, int64(rate), console.PageWidthOf(p.Bar)))
 	}
 	return p.Flush()
 }
 
 // Status shows text in place of the progress bar. It does nothing without a terminal.
 func (p *Printer) Status(text string) error {
-	if now := p.Now(); p.bar != nil && now.Sub(p.lastProgress) >= ProgressInterval {
+	if now := p.Now(); p.Bar != nil && now.Sub(p.lastProgress) >= progressInterval {
 		p.lastProgress = now
-		p.draw(console.Fit(text, console.PageWidthOf(p.bar)-1))
+		p.draw(console.Fit(text, console.PageWidthOf(p.Bar)-1))
 	}
 	return p.Flush()
 }

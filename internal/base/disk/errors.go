@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -105,4 +106,14 @@ func MayCreate(path string, err error) bool {
 func ReadFile(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	return content, Explain(path, err)
+}
+
+// ReadHead returns the first limit bytes of a file, or all of a shorter one. With an error, it returns what it has read.
+func ReadHead(path string, limit int64) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() // It was only read.
+	return io.ReadAll(io.LimitReader(file, limit))
 }

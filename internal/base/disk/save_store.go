@@ -50,6 +50,18 @@ func Exists(path string) bool {
 	return err == nil
 }
 
+// IsRegular reports whether path is a regular file, or a link to one.
+func IsRegular(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// IsDir reports whether path is a directory, or a link to one.
+func IsDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
 // StoreMoved reports whether path no longer refers to an open file, because the file was moved, removed or
 // replaced, or another disk was mounted.
 func StoreMoved(path string, open fs.FileInfo) bool {

@@ -87,8 +87,6 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 	switch {
 	case err != nil:
 		return console.Usagef("--level %w", err)
-	case f.wait < 0:
-		return console.Usagef("--wait %v: must not be negative", f.wait)
 	case f.originalTime && !f.parse:
 		return console.Usagef("--original-time needs --parse, which reads the times from the lines")
 	case f.mesh.Reports().Off:

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
@@ -142,10 +143,10 @@ func (h *host) kill() {
 	h.current.killed.Store(true)
 	for deadline := time.Now().Add(killTimeout); time.Now().Before(deadline); {
 		remaining := h.signal(syscall.SIGKILL)
-		if closesWithin(h.current.reaped, pollInterval) && len(remaining) == 0 {
+		if lifecycle.ClosedWithin(context.Background(), h.current.reaped, pollInterval) && len(remaining) == 0 {
 			break
 		}
 	}
-	closesWithin(h.current.drained, killTimeout)
+	lifecycle.ClosedWithin(context.Background(), h.current.drained, killTimeout)
 	h.output.flush()
 }

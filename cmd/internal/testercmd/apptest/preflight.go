@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -227,12 +227,7 @@ func checkExecutable(name string) error {
 // firstLine returns as much of a file's first line as the kernel reads, or "" if it is unreadable.
 func firstLine(path string) string {
 	const maxShebang = 256
-	file, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, maxShebang))
+	start, _ := disk.ReadHead(path, maxShebang)
 	line, _, _ := strings.Cut(string(start), "\n")
 	return line
 }

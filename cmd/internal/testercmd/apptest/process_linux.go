@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"sync/atomic"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -100,16 +99,6 @@ func (p *process) watch(supervisor *exec.Cmd, replies *gob.Decoder, onExit func(
 	if supervisor.Wait() != nil {
 		// Crashes would now go unnoticed, so this counts as a failure of the command.
 		handle(exit{Status: supervisor.ProcessState.Sys().(syscall.WaitStatus)})
-	}
-}
-
-// closesWithin waits until done is closed, and returns false if the timeout expires first.
-func closesWithin(done <-chan struct{}, timeout time.Duration) bool {
-	select {
-	case <-done:
-		return true
-	case <-time.After(timeout):
-		return false
 	}
 }
 

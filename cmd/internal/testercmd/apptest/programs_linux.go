@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
@@ -46,7 +47,7 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 	case killed && e.Status.Signal() == syscall.SIGKILL:
 	case p.shutdown.hasBegun():
 		if code := e.Status.ExitStatus(); code == 1 || code == goPanicCode { // The last lines decide whether it is a crash.
-			closesWithin(p.drained, drainTimeout)
+			lifecycle.ClosedWithin(context.Background(), p.drained, drainTimeout)
 		}
 		if crash := p.shutdown.crashOf(e); crash != "" {
 			l.fail(h, p, crash+whileStopping)
@@ -56,7 +57,7 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 	case e.isFailure():
 		l.fail(h, p, e.String())
 	case !e.Orphan:
-		closesWithin(p.drained, drainTimeout)
+		lifecycle.ClosedWithin(context.Background(), p.drained, drainTimeout)
 		h.output.flush()
 		l.emit(Event{Type: Note, Source: h.name, Text: e.String()})
 	case e.Status != 0:
@@ -73,7 +74,7 @@ func (l *lab) fail(h *host, p *process, what string) {
 	}
 	first.CompareAndSwap(nil, &failure)
 	p.failed.Store(true)
-	closesWithin(p.drained, drainTimeout)
+	lifecycle.ClosedWithin(context.Background(), p.drained, drainTimeout)
 	h.output.flush()
 	l.emit(Event{Type: Failed, Source: h.name, Text: what})
 	l.abort()
@@ -165,7 +166,7 @@ func (l *lab) stopPrograms(hosts []*host) {
 	l.terminateTogether(started)
 	deadline := time.Now().Add(programGracePeriod)
 	for _, h := range started {
-		if !closesWithin(h.current.reaped, max(time.Until(deadline), pollInterval)) {
+		if !lifecycle.ClosedWithin(context.Background(), h.current.reaped, max(time.Until(deadline), pollInterval)) {
 			h.output.note(fmt.Sprintf(stillRunning, programGracePeriod))
 		}
 	}

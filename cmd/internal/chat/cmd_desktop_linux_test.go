@@ -142,14 +142,14 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 	wantResult(t, cli.ExitUsage, "expected on or off", "chat", "--autostart", "yes")
 	wantResult(t, 1, "stores nothing", "chat", "--autostart", "on", "--state=")
 	wantResult(t, 1, "cannot store", "chat", "--autostart", "on", "--inbox", "two\nlines")
-	wantResult(t, cli.ExitOK, "now starts", "chat", "--autostart", "on", "--open", "-n", `Ann "$5" 1%\`, "-g", "a,b", "-g", "c")
+	wantResult(t, cli.ExitOK, "now starts", "chat", "--autostart", "on", "--open", "-n", `Ann "$5" 1%\`, "-g", `a\,b`, "-g", "c")
 	entries, _ := filepath.Glob(".config/autostart/*.desktop")
 	if len(entries) != 1 {
 		t.Fatalf("entries: %q", entries)
 	}
 	entry, err := os.ReadFile(entries[0])
 	check.NoError(t, err)
-	want := " chat --background --secret-file=" + home + `/secret "--name=Ann \\"\\$5\\" 1%%\\\\" --interface=lo --group=a,b --group=c` + "\n"
+	want := " chat --background --secret-file=" + home + `/secret "--name=Ann \\"\\$5\\" 1%%\\\\" --interface=lo "--group=a\\\\,b" --group=c` + "\n"
 	if !strings.HasSuffix(string(entry), want) {
 		t.Errorf("%s does not end with %s", entry, want)
 	}

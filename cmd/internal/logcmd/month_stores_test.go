@@ -3,6 +3,7 @@
 package logcmd
 
 import (
+	"cmp"
 	"crypto/rand"
 	"database/sql"
 	"os"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
 )
 
 // A testLog is a new log in one of the stores.
@@ -37,7 +39,7 @@ func newTestLog(t testing.TB, kind string) *testLog {
 
 // command returns the arguments of a "zyre log" command that uses l.
 func (l *testLog) command(args ...string) []string {
-	return append(append([]string{"log"}, args...), "--db="+l.db, "--dsn="+l.dsn, "--schema="+l.schema)
+	return append(append([]string{"log"}, args...), "--db="+l.db, "--dsn="+l.dsn, "--schema="+cmp.Or(l.schema, postgres.DefaultSchema))
 }
 
 // with opens the log for the duration of work.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -95,7 +95,7 @@ type Bridge struct {
 // the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options
 // includes nats.SetCustomDialer.
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
-	if err := reentry.Check(node); err != nil {
+	if err := goroutine.CheckReentry(node); err != nil {
 		return nil, err
 	}
 	if err := cfg.Check(); err != nil {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +36,7 @@ func (b *Bridge) Close(ctx context.Context) error { return b.closeLeaving(ctx, b
 func (b *Bridge) closeWithNode(ctx context.Context) error { return b.closeLeaving(ctx, b.cfg.Groups) }
 
 func (b *Bridge) closeLeaving(ctx context.Context, groups []string) error {
-	if err := reentry.Check(b.node); err != nil {
+	if err := goroutine.CheckReentry(b.node); err != nil {
 		return err
 	}
 	if clock.IsClosed(b.closed) {

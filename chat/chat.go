@@ -12,7 +12,7 @@ import (
 	"weak"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
@@ -249,7 +249,7 @@ func (c *Chat) Delete(ctx context.Context, id string) error {
 }
 
 func (c *Chat) checkRunning(ctx context.Context) error {
-	if err := reentry.Check(c.core.Node()); err != nil {
+	if err := goroutine.CheckReentry(c.core.Node()); err != nil {
 		return err
 	}
 	if c.core.IsClosed() {

@@ -149,7 +149,7 @@ func TestLinksNoTerminalOrWebCode(t *testing.T) {
 	if errors.Is(err, exec.ErrNotFound) {
 		t.Skip(err)
 	}
-	if err != nil || !strings.Contains(string(listing), "/internal/talk\n") {
+	if err != nil || !strings.Contains(string(listing), "/internal/chat/talk\n") {
 		t.Fatalf("%v\n%s", err, listing)
 	}
 	for pkg := range strings.FieldsSeq(string(listing)) {

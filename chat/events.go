@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
 )
 
@@ -51,7 +51,7 @@ type Event struct {
 // copy of its Dir, and then has a new identity after the next Start.
 func (c *Chat) Events(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
-		if err := reentry.Check(c.core.Node()); err != nil {
+		if err := goroutine.CheckReentry(c.core.Node()); err != nil {
 			yield(Event{}, err)
 			return
 		}

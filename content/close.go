@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -19,7 +19,7 @@ import (
 // When called from a callback in Options, Close returns immediately, and closing continues in the
 // background.
 func (c *Content) Close(ctx context.Context) error {
-	if err := reentry.Check(c.node); err != nil {
+	if err := goroutine.CheckReentry(c.node); err != nil {
 		return err
 	}
 	c.mu.Lock()

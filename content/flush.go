@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -56,7 +56,7 @@ var errFlushInCallback = errors.New("content: Flush was called from a callback, 
 // If ctx ends first, the error also matches ctx.Err(). After Close, it is [ErrClosed]. Flush fails if it is
 // called from a callback in Options.
 func (c *Content) Flush(ctx context.Context) error {
-	if err := reentry.Check(c.node); err != nil {
+	if err := goroutine.CheckReentry(c.node); err != nil {
 		return err
 	}
 	out := c.outbox.get()

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/framing"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -152,7 +152,7 @@ var ErrNotTaken = errors.New("content: the file was rejected")
 // help. If the roster does not allow the peer to publish that file name, the error also matches
 // roster.ErrDenied.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
-	if err := reentry.Check(c.node); err != nil {
+	if err := goroutine.CheckReentry(c.node); err != nil {
 		return err
 	}
 	if c.ctx.Err() != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -132,7 +132,7 @@ func (r *rights) mayKnow(name string) bool {
 
 // checkOwn returns an error that matches access.ErrDenied unless this node may publish a name.
 func (c *Content) checkOwn(name string) error {
-	if err := reentry.Check(c.node); err != nil {
+	if err := goroutine.CheckReentry(c.node); err != nil {
 		return err
 	}
 	err := c.guard.CheckOwn(c.ctx, access.Publish, name)

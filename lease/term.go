@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -87,7 +87,7 @@ func (ctx termContext) Err() error {
 // Close waits up to 1.8 s for the voters. If ctx is done first, it returns ctx.Err(), but the term is
 // still closed.
 func (t *Term) Close(ctx context.Context) error {
-	if err := reentry.Check(t.lease.candidate.mesh.Node()); err != nil {
+	if err := goroutine.CheckReentry(t.lease.candidate.mesh.Node()); err != nil {
 		return err
 	}
 	c := t.lease.candidate

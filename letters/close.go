@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
@@ -35,7 +34,7 @@ var errInTransaction = errors.New("the handler has called Delivery.Begin, which 
 // called more than once. When called from a handler, it returns immediately, and the box closes after
 // the handler returns. [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
-	if err := reentry.Check(b.mesh.Node()); err != nil {
+	if err := goroutine.CheckReentry(b.mesh.Node()); err != nil {
 		return err
 	}
 	b.mu.Lock()
@@ -182,7 +181,7 @@ const (
 
 // usable returns an error if the box is closed to the caller, or if the call would deadlock.
 func (b *Box) usable(ctx context.Context, need purpose) error {
-	if err := reentry.Check(b.mesh.Node()); err != nil {
+	if err := goroutine.CheckReentry(b.mesh.Node()); err != nil {
 		return err
 	}
 	if hooks.Of(b.mesh).Ended.Err() != nil {

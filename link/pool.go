@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/link/bufpool"
+	"github.com/zyremesh/go-zyre/internal/node/backlog"
 )
 
 // readBuf is the memory that a reader borrows while there is something to read.
@@ -29,13 +29,13 @@ func newBody(n int) []byte {
 	if !isPooled(n) {
 		return make([]byte, 0, n)
 	}
-	return bufpool.Get(1 << bits.Len(uint(n-1))) // With few sizes, a free buffer fits more often.
+	return backlog.GetBuffer(1 << bits.Len(uint(n-1))) // With few sizes, a free buffer fits more often.
 }
 
 // freeBody recycles a buffer of newBody.
 func freeBody(b []byte) {
 	if isPooled(cap(b)) {
-		bufpool.Put(b)
+		backlog.PutBuffer(b)
 	}
 }
 

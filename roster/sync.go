@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,7 +24,7 @@ import (
 // If ctx ends first, Sync still returns the names, along with an error that matches ctx.Err() and lists
 // the members that are behind. It also fails if the directory cannot be written.
 func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
-	if err := reentry.Check(node); err != nil {
+	if err := goroutine.CheckReentry(node); err != nil {
 		return nil, err
 	}
 	x, ok := hooks.Guard(node).Roster().(*exchanger)

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -51,7 +51,7 @@ const (
 // obtain returns the Mesh of a node, which it creates if necessary. The first caller that is not a
 // borrower claims it, and sets its options.
 func obtain(node *zyre.Node, opts Options) (m *Mesh, wasClaimed bool, err error) {
-	if err := reentry.Check(node); err != nil {
+	if err := goroutine.CheckReentry(node); err != nil {
 		return nil, false, err
 	}
 	for {

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -66,7 +65,7 @@ type lifecycle struct {
 // Close may be called more than once. When called from a handler of the service, it returns
 // immediately, and the calls finish in the background.
 func (s *Service) Close(ctx context.Context) error {
-	if err := reentry.Check(s.mesh.node); err != nil {
+	if err := goroutine.CheckReentry(s.mesh.node); err != nil {
 		return err
 	}
 	m := s.mesh
@@ -169,7 +168,7 @@ func (m *Mesh) setJoined(group string, isJoined bool) error {
 // Close may be called more than once. When called from a handler, or from the body of a loop over
 // [Mesh.Stream], it returns immediately, and the Mesh closes in the background.
 func (m *Mesh) Close(ctx context.Context) error {
-	if err := reentry.Check(m.node); err != nil {
+	if err := goroutine.CheckReentry(m.node); err != nil {
 		return err
 	}
 	caller := goroutine.Current()

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
@@ -63,7 +63,7 @@ func (r *Request) Line(name string) string { return r.exec.line(name) }
 // is limited to Limits.Message. Send then succeeds even if ctx has ended, because a retry can still
 // use the response.
 func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
-	if err := reentry.Check(r.exec.mesh.node); err != nil {
+	if err := goroutine.CheckReentry(r.exec.mesh.node); err != nil {
 		return err
 	}
 	return r.exec.send(ctx, pieces)
@@ -148,7 +148,7 @@ func CheckName(name string) error {
 // endpoint has its own limits. The service has been announced when Serve returns. The error matches
 // roster.ErrDenied if the roster's rules do not allow this node to serve it.
 func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, error) {
-	if err := reentry.Check(m.node); err != nil {
+	if err := goroutine.CheckReentry(m.node); err != nil {
 		return nil, err
 	}
 	if err := CheckName(name); err != nil {

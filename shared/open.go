@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -43,7 +43,7 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // Under a roster's rules, only a member with the keep permission can supply the whole map. If none is
 // online, Open returns with the entries that the connected members are allowed to write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
-	if err := reentry.Check(m.Node()); err != nil {
+	if err := goroutine.CheckReentry(m.Node()); err != nil {
 		return nil, err
 	}
 	if service.CheckName(naming.MapService+name+".sync") != nil {
@@ -196,7 +196,7 @@ func (sm *Map) abort() error {
 // The errors of writes and watches match zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.
 func (sm *Map) Close(ctx context.Context) error {
-	if err := reentry.Check(sm.node); err != nil {
+	if err := goroutine.CheckReentry(sm.node); err != nil {
 		return err
 	}
 	if sm.closing.Swap(true) {

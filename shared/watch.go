@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 )
 
@@ -32,7 +32,7 @@ type Change struct {
 // but must not modify them.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		if err := reentry.Check(sm.node); err != nil {
+		if err := goroutine.CheckReentry(sm.node); err != nil {
 			yield(Change{}, err)
 			return
 		}

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
@@ -52,7 +52,7 @@ func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 // If the roster's rules do not allow this member to write the key, Set changes nothing and returns an
 // error that matches roster.ErrDenied.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
-	if err := reentry.Check(sm.node); err != nil {
+	if err := goroutine.CheckReentry(sm.node); err != nil {
 		return err
 	}
 	var o setOptions
@@ -71,7 +71,7 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 // effect on other replicas. Like [Map.Set], Delete waits until the change is saved to the map's file,
 // if there is one, and is subject to the roster's rules.
 func (sm *Map) Delete(ctx context.Context, key string) error {
-	if err := reentry.Check(sm.node); err != nil {
+	if err := goroutine.CheckReentry(sm.node); err != nil {
 		return err
 	}
 	sm.awaitRoster(ctx, key)

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/base/reentry"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
@@ -192,7 +192,7 @@ func (r *Reporter) Stats() Stats {
 // of the Reporter's goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close,
 // and limits the wait with its context. In a Handle function or Observer, Close only logs that mistake.
 func (r *Reporter) Close() {
-	if reentry.Check(r.node) == nil {
+	if goroutine.CheckReentry(r.node) == nil {
 		r.closeBy(time.Time{})
 	}
 }

@@ -1,7 +1,5 @@
 package backlog
 
-import "github.com/zyremesh/go-zyre/internal/link/bufpool"
-
 const (
 	// minBody is the content size, in bytes, from which a message gets a Body. Smaller content is copied
 	// into the Log of each recipient, which is as fast, and lets many messages share one write.
@@ -32,7 +30,7 @@ func NewBody(content [][]byte, size int) *Body {
 	}
 	first := content[prefix]
 	rest := content[prefix+1:]
-	buf := append(bufpool.Get(len(first)+encodedSize(rest)), first...)
+	buf := append(GetBuffer(len(first)+encodedSize(rest)), first...)
 	b := bodies.Get().(*Body)
 	*b = Body{buf: appendFrames(buf, rest, false), prefix: prefix}
 	return b
@@ -42,7 +40,7 @@ func NewBody(content [][]byte, size int) *Body {
 func (b *Body) release() {
 	b.users--
 	if b.users == 0 {
-		bufpool.Put(b.buf)
+		PutBuffer(b.buf)
 		*b = Body{}
 		bodies.Put(b)
 	}

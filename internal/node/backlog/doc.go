@@ -8,5 +8,5 @@
 // written it. A Log that is abandoned or replayed is left to the garbage collector, because a closing
 // connection may still read from it.
 //
-// Nothing in this package is safe for concurrent use.
+// Only GetBuffer and PutBuffer are safe for concurrent use.
 package backlog

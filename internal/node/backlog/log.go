@@ -2,8 +2,6 @@ package backlog
 
 import (
 	"slices"
-
-	"github.com/zyremesh/go-zyre/internal/link/bufpool"
 )
 
 const (
@@ -98,7 +96,7 @@ func (l *Log) removeThrough(last int64) {
 	done := 0
 	for ; done < len(l.chunks) && l.lastOf(done) <= last; done++ {
 		l.size -= len(l.chunks[done].buf)
-		bufpool.Put(l.chunks[done].buf)
+		PutBuffer(l.chunks[done].buf)
 	}
 	l.chunks = slices.Delete(l.chunks, 0, done)
 
@@ -124,7 +122,7 @@ func (l *Log) room(n int) *chunk {
 		}
 		size = max(n, min(4*cap(c.buf), maxChunk))
 	}
-	l.chunks = append(l.chunks, chunk{buf: bufpool.Get(size), first: l.added + 1})
+	l.chunks = append(l.chunks, chunk{buf: GetBuffer(size), first: l.added + 1})
 	l.warmed = 0
 	return &l.chunks[len(l.chunks)-1]
 }

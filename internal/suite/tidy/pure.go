@@ -18,7 +18,7 @@ var pure = map[string][]string{
 	"curve":                            {"system.go"}, // makes and loads keys in one line
 	"gossip":                           nil,
 	"internal/bridge/mark":             nil,
-	"internal/node/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
+	"internal/node/backlog":            {"buffers.go", "pool.go"}, // recycle memory, which has no visible effect
 	"internal/base/disk/formats":       nil,
 	"internal/base/disk/textfile":      {"read.go"},
 	"internal/base/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
@@ -38,7 +38,6 @@ var pure = map[string][]string{
 	"internal/chat/retention":          nil,
 	"internal/base/text/errtext":       nil,
 	"internal/zyre/topic":              nil,
-	"internal/link/bufpool":            {"bufpool.go"}, // recycles memory, which has no visible effect
 	"internal/link/loopback":           nil,
 	"internal/link/preamble":           nil,
 	"internal/link/zone":               nil,

@@ -1,6 +1,4 @@
-// Package bufpool recycles byte buffers by size, from 1 KiB to 4 MiB. The pools are global, so that an idle
-// connection holds no memory. The functions are safe for concurrent use.
-package bufpool
+package backlog
 
 import (
 	"math/bits"
@@ -8,7 +6,8 @@ import (
 	"unsafe"
 )
 
-// Buffers come in eight sizes for each power of two, so that at most an eighth of one is wasted.
+// Buffers of 1 KiB to 4 MiB are recycled, for backlogs and for connections. The pools are global, so that an idle
+// connection holds no memory. Buffers come in eight sizes for each power of two, so that at most an eighth of one is wasted.
 const (
 	minBits   = 10
 	maxBits   = 22
@@ -33,8 +32,8 @@ func poolFor(n int) (pool *sync.Pool, size int) {
 	return &pools[(power-minBits)<<classBits+steps], 1<<power + steps*step
 }
 
-// Get returns an empty buffer with room for at least n bytes.
-func Get(n int) []byte {
+// GetBuffer returns an empty buffer with room for at least n bytes.
+func GetBuffer(n int) []byte {
 	pool, size := poolFor(n)
 	if pool != nil {
 		if first, ok := pool.Get().(*byte); ok {
@@ -44,8 +43,8 @@ func Get(n int) []byte {
 	return make([]byte, 0, size)
 }
 
-// Put recycles b, which nothing may use afterwards. It ignores a buffer whose capacity is not one of the sizes.
-func Put(b []byte) {
+// PutBuffer recycles b, which nothing may use afterwards. It ignores a buffer whose capacity is not one of the sizes.
+func PutBuffer(b []byte) {
 	if pool, size := poolFor(cap(b)); pool != nil && cap(b) == size {
 		pool.Put(unsafe.SliceData(b))
 	}

@@ -1,4 +1,4 @@
-package bufpool
+package backlog
 
 import (
 	"testing"
@@ -18,11 +18,11 @@ func TestBuffersWasteLittle(t *testing.T) {
 	}
 }
 
-// Get would extend such a buffer beyond its memory.
+// GetBuffer would extend such a buffer beyond its memory.
 func TestABufferOfAnotherSizeIsNotRecycled(t *testing.T) {
 	odd := make([]byte, 2000)
-	Put(odd)
-	if got := Get(len(odd))[:1]; &got[0] == &odd[0] {
+	PutBuffer(odd)
+	if got := GetBuffer(len(odd))[:1]; &got[0] == &odd[0] {
 		t.Errorf("a buffer of %d bytes came back with %d", len(odd), cap(got))
 	}
 }

@@ -1,6 +1,4 @@
-// Package reentry lets a layer refuse a call from a Handle function or an Observer of its node. Those
-// run under the node's lock, so a method that waits would freeze the node.
-package reentry
+package goroutine
 
 import "context"
 
@@ -9,9 +7,10 @@ type Node interface {
 	WaitFor(ctx context.Context, what func() bool) error
 }
 
-// Check returns zyre.ErrInCallback if the caller is a callback of node, which then logs the mistake.
+// CheckReentry returns zyre.ErrInCallback if the caller is a Handle function or an Observer of node, which then logs
+// the mistake. Those run under the node's lock, so a method of a layer that waits would freeze the node.
 // Call it before taking any lock. Unless a callback of node is running, it costs one atomic load.
-func Check(node Node) error {
+func CheckReentry(node Node) error {
 	// WaitFor checks for a callback first, and then for the end of its context.
 	if err := node.WaitFor(ended, nil); err != context.Canceled { //nolint:errorlint // it is not wrapped
 		return err

@@ -12,7 +12,7 @@ import (
 // goroutine switch. They must be called through Node.mu.Call, which recovers their panics, except for
 // a violation of the library's own invariants. If one of them calls a method that locks, Lock abandons
 // the callback instead of deadlocking. Methods with an error result check Node.mu.Reentered first, and
-// return ErrInCallback. Layers make the same check with package reentry.
+// return ErrInCallback. Layers make the same check with goroutine.CheckReentry.
 
 // callbackErrorTexts contains the log message for each kind of callback failure.
 var callbackErrorTexts = [...]string{

@@ -45,7 +45,10 @@ func (n *Number[T]) Positive() { n.least = 1 }
 func (n *Number[T]) AtLeast(least T) { n.least = least }
 
 // Between makes the flag accept only the values from least to most.
-func (n *Number[T]) Between(least, most T) { n.least, n.most = least, most }
+func (n *Number[T]) Between(least, most T) {
+	n.least = least
+	n.most = most
+}
 
 // Set implements pflag.Value.
 func (n *Number[T]) Set(text string) error {

@@ -27,7 +27,8 @@ type parsedValue struct {
 }
 
 func (v *parsedValue) Set(text string) error {
-	if v.text = text; text == "" {
+	v.text = text
+	if text == "" {
 		return nil
 	}
 	return v.parse(text)

@@ -82,7 +82,8 @@ func (c *logCollect) parseMaxSize(text string) (err error) {
 		c.bytes = 0
 		return nil
 	}
-	if c.bytes, err = usertext.ParseSize(text); err == nil && c.bytes < 1<<20 {
+	c.bytes, err = usertext.ParseSize(text)
+	if err == nil && c.bytes < 1<<20 {
 		return errors.New("must be at least 1M")
 	}
 	return err

@@ -77,7 +77,8 @@ func parseEvents(words []string) (events []zrelog.Event, _ error) {
 func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(context.Context, *salvage.Store, store.Filter) error) error {
 	return from.reading(cmd, func(ctx context.Context, s *salvage.Store) (err error) {
 		filter := f.parsed
-		filter.Text, filter.Not = f.text, f.not
+		filter.Text = f.text
+		filter.Not = f.not
 		filter.Events, err = parseEvents(f.events)
 		if err := cmp.Or(err, f.check()); err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -115,6 +116,10 @@ func TestStoredFarmRunResumes(t *testing.T) {
 		s.start(nil, "serve", "build", "--workspace", s.path("jobs"), "--", "sh", "-c", "{ cat; printf ' again'; } >out")
 		call := s.inMesh("call", "build", "--each", "--with", s.path("src"), "--return", "out", "--results", s.path("zyre-results"), "--wait", "1m")
 		s.check(os.Remove(s.path("zyre-results/2/out")))
+		// The digest of a tree depends on the compressor of the Go release, and results count only under the same digest.
+		s.run("one\n", append(call, "--joblog", s.path("new.tsv"), "--results", s.path("new"))...)
+		tree := regexp.MustCompile(`\tt[0-9a-f]{8}\t`)
+		s.replace("jobs.tsv", tree.FindString(s.read("jobs.tsv")), tree.FindString(s.read("new.tsv")))
 		s.run("one\ntwo\nthree\n", append(call, "--joblog", s.path("jobs.tsv"), "--resume", "--idempotent")...)
 		for job, want := range []string{"one", "two again", "three again"} {
 			clitest.WantFile(s.T, s.path(fmt.Sprintf("zyre-results/%d/out", job+1)), want)

@@ -142,7 +142,11 @@ func (s *session) shout(p shoutParams) (task, error) {
 		default:
 			result = lateResult{run: func(ctx context.Context) (any, error) { return shoutResult{s.fanout.AwaitFirst(ctx, members)}, nil }}
 		}
-		return result, s.fanout.Send(ctx, members, len(p.Latest)+len(content), send)
+		err := s.fanout.Send(ctx, members, len(p.Latest)+len(content), send)
+		if count > 0 { // A member that has left meanwhile may not have been sent the message, so no flush would report it.
+			result = shoutResult{min(count, len(members.Find()))}
+		}
+		return result, err
 	}}, err
 }
 

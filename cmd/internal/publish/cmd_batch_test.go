@@ -17,7 +17,7 @@ import (
 func TestBatchFlagsAreChecked(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--batch 1":                              "needs --expect or --role",
-		"--expect a --batch 0":                   "at least 1",
+		"--expect a --batch 0":                   "must be positive",
 		"--expect a --max-failures 1":            "needs --batch",
 		"--expect a --batch 1 --max-failures -1": "must not be negative",
 	} {

@@ -164,7 +164,7 @@ func TestAFileIsReplacedOnlyAfterItsCommand(t *testing.T) {
 // answering queries.
 func newPlainReceive() *cobra.Command {
 	var flags cli.MeshFlags
-	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
+	cmd := &cobra.Command{Use: "receive", Args: cobra.ExactArgs(1), RunE: func(cmd *cobra.Command, args []string) error {
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			opt := content.Options{Inbox: args[0], Room: dirstore.Room{File: 10}}
 			return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
@@ -59,8 +60,15 @@ func (w *world) start(args ...string) *process {
 	} else if *slowRule != "" {
 		slowDown(cmd, flushes, *slowRule)
 	}
+	// If a command is killed while strace starts, strace stays behind, and keeps the output open. So kill the whole group.
+	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{Setpgid: cmd.Args[0] == "strace"})
 	check.NoError(w.t, cmd.Start())
-	p.stop = func() { _ = cmd.Process.Kill() } // It may have exited.
+	p.stop = func() {
+		if cmd.SysProcAttr.Setpgid && !p.hasEnded() {
+			_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		}
+		_ = cmd.Process.Kill() // It may have exited.
+	}
 	go func() {
 		defer close(p.ended)
 		_ = cmd.Wait() // The exit code is in ProcessState.

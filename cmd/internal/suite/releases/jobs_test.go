@@ -18,7 +18,7 @@ func TestFarmBetweenReleases(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b string) {
 		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "book"), 0o700))
 		m.write("book/one", []byte("first"))
-		job := `cat "$(cat)" 2>/dev/null || { printf unreadable >&2; exit 3; }`
+		job := `cat "$(cat)" 2>/dev/null || cat '` + filepath.Join(m.dir, "appendix") + `' 2>/dev/null || { printf unreadable >&2; exit 3; }`
 		worker := m.join(a, "serve", "read", "--workspace=jobs", "--", "sh", "-c", job)
 		call := []string{"call", "read", "--each", "--with=book", "--joblog=run.tsv", wait}
 
@@ -38,8 +38,8 @@ func TestFarmBetweenReleases(t *testing.T) {
 			m.Error("a run with a failed job has succeeded")
 		}
 
-		// The other program resumes from the job log, and repeats only the failed job.
-		m.write("book/two", []byte("appendix"))
+		// The other program resumes from the job log, and repeats only the failed job. The files of the tree must stay the same.
+		m.write("appendix", []byte("appendix"))
 		third := m.start(a, append(call, "--resume", "--idempotent")...)
 		fmt.Fprint(third.In, "one\ntwo\n")
 		m.endInput(third, fields{"type": "ANSWER", "input": "two", "text": "appendix"}, fields{"type": "SUMMARY", "earlier": 1})

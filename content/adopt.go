@@ -17,7 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
@@ -44,7 +43,7 @@ func (b *inbox) adoptionOf(top string) (a adoption, ok bool) {
 }
 
 func (b *inbox) ownsTree(top string) bool {
-	return hooks.Of(b.Store).TreeOwner(top) == b.rights.c.treeOwnerOf(b.sender)
+	return b.Store.TreeOwner(top) == b.rights.c.treeOwnerOf(b.sender)
 }
 
 var errCannotAdopt = errors.New("the receiver is waiting to adopt this directory, which the publisher does not support: upgrade zyre on the publisher")
@@ -85,7 +84,7 @@ func (t mirroredTree) mayPublish() bool {
 // handOver gives the tree to the sender, if it is waiting for one. The sender is recorded and reported first, so
 // that a crash cannot leave it with rights that nobody knows of.
 func (t mirroredTree) handOver(ctx context.Context) error {
-	c, store := t.rights.c, hooks.Of(t.Store)
+	c, store := t.rights.c, t.Store
 	c.adoptions.handingOver.Lock()
 	defer c.adoptions.handingOver.Unlock()
 	a, isDue := t.dueHandOver(t.top)
@@ -205,7 +204,7 @@ func (t mirroredTree) match(ctx context.Context, originals []mirror.Original, is
 	if err = cmp.Or(err, ctx.Err()); err != nil || !isAdopting {
 		return matches, adopted, err
 	}
-	store := hooks.Of(t.Store)
+	store := t.Store
 	err = cmp.Or(store.AwaitFlushed(paths...), t.senders.Flush(), store.FlushOwners(), t.Moved())
 	if isLast && err == nil {
 		a.IsFinished = true
@@ -226,7 +225,7 @@ func (t mirroredTree) isUnownedMatch(ctx context.Context, e *filemq.Entry) bool 
 
 // adoptOriginal adopts a file or directory, and gives it the mode and the time of e.
 func (t mirroredTree) adoptOriginal(ctx context.Context, a *adoption, e filemq.Entry) (mirror.Match, error) {
-	store := hooks.Of(t.Store)
+	store := t.Store
 	e.Modes = clipModes(e.Path, e.Modes)
 	t.noteModes(e.Path, e.Modes)
 	if disk.AreDirModes(e.Modes) {
@@ -267,7 +266,7 @@ func contentVersionOf(info fs.FileInfo) disk.Version {
 
 // adoptDir adopts a directory if it predates the adoption, or is the sender's already.
 func (b *inbox) adoptDir(ctx context.Context, a *adoption, dir string) (bool, error) {
-	isOwn, _ := hooks.Of(b.Store).OwnsDir(ctx, dir)
+	isOwn, _ := b.Store.OwnsDir(ctx, dir)
 	if mayAdopt := isOwn || b.predates(dir, a); !mayAdopt || !b.senders.IsDir(dir) || b.rights.checkHidden(dir) != nil {
 		return false, nil
 	}
@@ -293,7 +292,7 @@ func (b *inbox) adoptFile(ctx context.Context, a *adoption, name string, want fi
 	}
 	b.senders.noteDelivery(name, b.sender)
 	for dir := path.Dir(name); dir != a.Name && err == nil; dir = path.Dir(dir) {
-		if isOwn, _ := hooks.Of(b.Store).OwnsDir(ctx, dir); !isOwn {
+		if isOwn, _ := b.Store.OwnsDir(ctx, dir); !isOwn {
 			err = b.mirror.AdoptDir(ctx, dir)
 		}
 	}

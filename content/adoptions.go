@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // adoptionsName is the file in an inbox that records which sender has got each directory of "receive --adopt".
@@ -154,7 +153,7 @@ func (c *Content) checkAdoptable(name string) error {
 		problem = "it is not a top directory: pass the name of a directory that is directly in the inbox"
 	case err != nil:
 		problem = "a hidden directory cannot be adopted"
-	case c.senders.Missing(name) || hooks.Of(c.in).IsMisspelled(name):
+	case c.senders.Missing(name) || c.in.IsMisspelled(name):
 		problem = "the inbox has no such directory: copy the tree there first, or leave out the flag"
 	case !c.senders.IsDir(name):
 		problem = "it is a link or a file: move the directory itself into the inbox"

@@ -73,9 +73,9 @@ func (c *Content) ownedTopOf(name string) (string, bool) {
 func (b *inbox) limitModes(name, modes string) string {
 	c := b.rights.c
 	modes = clipModes(name, modes)
-	if top, ok := c.ownedTopOf(name); ok && hooks.Of(c.in).TreeOwner(top) == "" {
+	if top, ok := c.ownedTopOf(name); ok && c.in.TreeOwner(top) == "" {
 		// Otherwise, claimTrees might later give the user's directory to this sender.
-		_ = hooks.Of(c.in).ClaimTree(top, localUser) // The entry fails too if the disk does.
+		_ = c.in.ClaimTree(top, localUser) // The entry fails too if the disk does.
 	}
 	if !b.isForeignExecutable(name, modes) {
 		return modes
@@ -95,7 +95,7 @@ func (b *inbox) isForeignExecutable(name, modes string) bool {
 	if all := disk.ParseModes(modes); all == nil || all[0].Mode&0o111 == 0 {
 		return false
 	}
-	owner := hooks.Of(c.in).TreeOwner(top)
+	owner := c.in.TreeOwner(top)
 	return owner != "" && owner != localUser && owner != c.treeOwnerOf(b.sender)
 }
 
@@ -107,7 +107,7 @@ func (r *rights) checkTree(name string) error {
 		return err
 	}
 	owner := r.c.treeOwnerOf(r.c.senderID(&r.peer))
-	isOwn := func() bool { return hooks.Of(r.c.in).TreeOwner(top) == owner }
+	isOwn := func() bool { return r.c.in.TreeOwner(top) == owner }
 	// Another file of this sender may create the directory between the first two checks.
 	if isOwn() || !r.c.senders.IsDir(top) {
 		return nil
@@ -158,7 +158,7 @@ func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 // claimTrees gives each top directory without an owner to the sender of its files, if it contains nothing else.
 // An inbox without Archive does not record that owner, and a copied one has stale records.
 func (c *Content) claimTrees() {
-	store := hooks.Of(c.in)
+	store := c.in
 	isSeen := map[string]bool{}
 	for _, receipt := range c.senders.All() {
 		top, err := topOf(receipt.Name)

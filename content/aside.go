@@ -20,7 +20,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // asideDir contains the local files that were in the way of a mirror, in a subdirectory for each second.
@@ -47,7 +46,7 @@ func (b *inbox) isMovable(name string) bool {
 		return b.isOwnCopy(name) && b.rights.refusal(name) == nil
 	}
 	top, _ := topOf(name) // Without one, there is no owner.
-	if owner := hooks.Of(b.Store).TreeOwner(top); owner == "" || owner == localUser {
+	if owner := b.Store.TreeOwner(top); owner == "" || owner == localUser {
 		return false
 	}
 	return cmp.Or(b.rights.refusal(name), b.rights.checkTree(name)) == nil
@@ -67,7 +66,7 @@ var errHostsLink = errtext.New("a link that leads out of the adopted directory s
 // isHostsLink reports whether a name is that of the user's link from an adopted tree to the rest of this host, such as the
 // interpreter of a virtualenv. The sender may have the same link, and send a file only because it cannot send that.
 func (b *inbox) isHostsLink(name string) bool {
-	return b.senders.Get(name).Sender == "" && hooks.Of(b.Store).Limit(name).IsAdopted && b.leadsOutside(name)
+	return b.senders.Get(name).Sender == "" && b.Store.Limit(name).IsAdopted && b.leadsOutside(name)
 }
 
 // leadsOutside reports whether a name is that of a link that may leave its top directory.
@@ -93,7 +92,7 @@ func (b *inbox) savesEdit(name string, present, next filemq.SHA256) bool {
 
 // checkMovable returns an error if an obstacle cannot be moved as a whole.
 func (b *inbox) checkMovable(name string) error {
-	if hooks.Of(b.Store).IsMisspelled(name) { // The receipts of what it contains have other names.
+	if b.Store.IsMisspelled(name) { // The receipts of what it contains have other names.
 		return fileguard.ErrForeign
 	}
 	present, _ := mounts.Open("") // Without a directory, it cannot fail.
@@ -122,7 +121,7 @@ func (b *inbox) moveObstacles(ctx context.Context, name string, isDir bool) erro
 		return b.inTheWay()
 	}
 	isUsersDir := func(dir string) bool {
-		isOwn, _ := hooks.Of(b.Store).OwnsDir(b.asOwner(ctx), dir)
+		isOwn, _ := b.Store.OwnsDir(b.asOwner(ctx), dir)
 		return !isOwn && b.movesAside() && b.isMovable(dir)
 	}
 	if hasOnlyDirs := len(o.Files)+len(o.Local) == 0; hasOnlyDirs && !slices.ContainsFunc(o.Dirs, isUsersDir) {
@@ -151,7 +150,7 @@ func (b *inbox) moveObstacles(ctx context.Context, name string, isDir bool) erro
 // forget removes the records of obstacles that are gone.
 func (b *inbox) forget(ctx context.Context, o fileguard.Obstacles) error {
 	for _, dir := range o.Dirs {
-		hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir)
+		b.Store.ReleaseDir(b.asOwner(ctx), dir)
 	}
 	var freed []fileguard.Receipt
 	var copies []string

@@ -13,13 +13,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // rule returns the rule of ownership for this sender.
 func (b *inbox) rule() fileguard.Rule {
 	return fileguard.Rule{
-		Receipts: b.senders.Receipts, AwaitFlushed: hooks.Of(b.Store).AwaitFlushed,
+		Receipts: b.senders.Receipts, AwaitFlushed: b.Store.AwaitFlushed,
 		Sender: b.sender, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
 	}
 }
@@ -32,7 +31,7 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 		return present, nil
 	}
 	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
-		err = hooks.Of(b.Store).AwaitFlushed(name)
+		err = b.Store.AwaitFlushed(name)
 	}
 	if errors.Is(err, fileguard.ErrChanged) {
 		err = fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", err)
@@ -70,7 +69,7 @@ func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (b
 		return false, err
 	}
 	if b.owns(name) {
-		hooks.Of(b.Store).DropPart(name)
+		b.Store.DropPart(name)
 	}
 	b.senders.noteDelivery(name, b.sender)
 	return true, nil
@@ -126,13 +125,13 @@ const alwaysReadBelow = 32 << 20
 // replacedDigest is a Digester for a file that is about to be replaced. It does not read a large one again while
 // a reliable change time shows that nobody has touched it since it was hashed.
 func (b *inbox) replacedDigest(ctx context.Context, name string) (filemq.SHA256, error) {
-	known, info := hooks.Of(b.Store).Unchanged(name)
+	known, info := b.Store.Unchanged(name)
 	if info != nil && info.Size() >= alwaysReadBelow && b.hasReliableChangeTime(name) {
 		return known, nil
 	}
 	present, err := b.senders.ReadDigest(ctx, name)
 	if err == nil && info != nil && present != known { // Otherwise, each further attempt would download the update first.
-		hooks.Of(b.Store).Reread(name)
+		b.Store.Reread(name)
 	}
 	return present, err
 }
@@ -181,7 +180,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 
 // beforeRename lets the store rename a file or directory of the sender, if the sender changed only the case
 // of its name and the file system is case-insensitive.
-func (b *inbox) beforeRename(r hooks.Rename) error {
+func (b *inbox) beforeRename(r fileguard.Rename) error {
 	if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
 		return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, fileguard.ErrForeign)
 	}

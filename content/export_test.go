@@ -4,8 +4,7 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +21,7 @@ func OpenOutbox(c *Content, hold func(ended func(filemq.SHA256)) func(filemq.SHA
 	c.outbox.mu.Lock()
 	defer c.outbox.mu.Unlock()
 	c.outbox.temp = dir
-	c.outbox.store, err = dirstore.Open(dirstore.Config{Dir: dir, Quiet: c.opt.Quiet, Logger: c.log,
+	c.outbox.store, err = filestore.Open(filestore.Config{Dir: dir, Quiet: c.opt.Quiet, Logger: c.log,
 		Reading: func(is filemq.Entry) func(filemq.SHA256) { return hold(c.readFile(is)) }})
 	return err
 }
@@ -41,8 +40,8 @@ func InboxForOffer(c *Content, p zyre.Peer, name string) filemq.Store {
 	return in
 }
 
-// SetAwaitFlushed replaces the function that waits until the names in the inbox are flushed.
-func SetAwaitFlushed(c *Content, f func(...string) error) { hooks.Of(c.in).AwaitFlushed = f }
+// IsFlushed reports whether a file of the inbox would survive a power cut.
+func IsFlushed(c *Content, name string) bool { return c.in.IsFlushed(name) }
 
 // AlwaysReadBelow is the size from which a replaced file's change time is trusted.
 const AlwaysReadBelow = alwaysReadBelow
@@ -53,7 +52,7 @@ func ReplacedDigest(ctx context.Context, c *Content, name string) (filemq.SHA256
 }
 
 // StoreOfInbox returns the store of c's inbox.
-func StoreOfInbox(c *Content) *dirstore.Store { return c.in }
+func StoreOfInbox(c *Content) *filestore.Store { return c.in }
 
 // PiecePort returns the port at which c serves pieces.
 func PiecePort(c *Content) uint16 { return c.host.Port() }

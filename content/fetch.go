@@ -8,8 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // minSizeForPieces is the minimum size, in bytes, of a file that is downloaded in pieces.
@@ -104,7 +103,7 @@ func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	if b.rights.isInSource(name) {
 		return true
 	}
-	if next, isWritten := hooks.Of(b.Store).OpenParts()[name]; isWritten && next != want.SHA256 {
+	if next, isWritten := b.Store.OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
 	}
 	isThere, _ := b.confirm(ctx, name, want.SHA256) // the transfer reports the problem
@@ -118,7 +117,7 @@ func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, 
 	}
 	out := c.outbox.get()
 	passedOn, _ := c.passedOn.Load(name)
-	for _, store := range []*dirstore.Store{out, c.in} {
+	for _, store := range []*filestore.Store{out, c.in} {
 		if store == nil || (store == c.in && passedOn != sha256) {
 			continue
 		}

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/discovery/peerwait"
@@ -87,10 +87,10 @@ func (c *Content) Flush(ctx context.Context) error {
 const unconfirmed = "content: files may not have arrived: "
 
 // flush returns a sentence for each failure. An error means that it was interrupted.
-func (c *Content) flush(ctx context.Context, out *dirstore.Store) (problems []string, err error) {
+func (c *Content) flush(ctx context.Context, out *filestore.Store) (problems []string, err error) {
 	var promised []verdict.Name
 	c.results.with(func(t *verdict.Table) { promised = t.Promised() })
-	hooks.Of(out).Rescan()
+	out.Rescan()
 	err = out.Settle(ctx)
 	status := c.outbox.status()
 	for _, name := range status.Changing {

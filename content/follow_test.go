@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -18,7 +18,7 @@ import (
 
 func TestAMissingFileCausesARecheck(t *testing.T) {
 	dir := t.TempDir()
-	store, err := dirstore.Open(dirstore.Config{Dir: dir})
+	store, err := filestore.Open(filestore.Config{Dir: dir})
 	check.NoError(t, err)
 	defer store.Close()
 	receipts, err := fileguard.Open(dir, formats.Senders, nil)

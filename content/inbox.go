@@ -10,19 +10,18 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/order"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // inbox is one sender's view of the store, for public files or for one group. It rejects changes that
 // the rules deny, and changes to files that another sender owns or that were modified locally.
 type inbox struct {
-	*dirstore.Store
+	*filestore.Store
 	senders     *senders
 	sender      string
 	rights      *rights
@@ -83,7 +82,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if !isUnchanged && b.senders.Missing(e.Path) { // The store may not have noticed that yet.
 			continue
 		}
-		if !isUnchanged || !hooks.Of(b.Store).IsFlushed(e.Path) {
+		if !isUnchanged || !b.Store.IsFlushed(e.Path) {
 			names = append(names, e.Path)
 		}
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
@@ -96,7 +95,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		e.Path = path
 		kept = append(kept, e)
 	}
-	if hooks.Of(b.Store).AwaitFlushed(names...) != nil {
+	if b.Store.AwaitFlushed(names...) != nil {
 		kept = nil // as above
 	}
 	kept = append(kept, b.consumed(ctx)...)
@@ -170,7 +169,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 	}
 	ctx = fileguard.WithRename(ctx, b.beforeRename)
 	if !isMissing {
-		if err := hooks.Of(b.Store).FollowRename(want, b.beforeRename); err != nil {
+		if err := b.Store.FollowRename(want, b.beforeRename); err != nil {
 			return nil, err
 		}
 		if err := b.precheck(ctx, name, want.SHA256); err != nil {
@@ -241,7 +240,7 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.rights.check(name); err != nil {
 		return err
 	}
-	if maySupersede && hooks.Of(b.Store).DropPart(name) && b.isFree(name) {
+	if maySupersede && b.Store.DropPart(name) && b.isFree(name) {
 		return nil // the first version had not arrived yet
 	}
 	if b.isFree(name) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 // left, because other peers may have the rest.
 type incomingFiles struct {
 	host  *pieces.Host
-	store *dirstore.Store // the inbox; set when that is opened
+	store *filestore.Store // the inbox; set when that is opened
 	ctx   context.Context
 	stop  context.CancelFunc
 	work  sync.WaitGroup

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -23,9 +22,9 @@ func TestAnEditOfALargeFileThroughAMappingIsFound(t *testing.T) {
 
 	mapping[0] = 0 // The page is now dirty, and the content still matches its receipt.
 	store := content.StoreOfInbox(bob.Content)
-	hooks.Of(store).Rescan()
+	store.Rescan()
 	check.Eventually(t, "the inbox has read the file again", func() bool {
-		_, info := hooks.Of(store).Unchanged("image")
+		_, info := store.Unchanged("image")
 		return info != nil
 	})
 	mapping[0] = 1

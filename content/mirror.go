@@ -33,7 +33,7 @@ func (b *inbox) newMirror() *fileguard.Mirror {
 	if host == "" || !r.c.isArchive() {
 		return nil
 	}
-	m := &fileguard.Mirror{Rule: b.rule(), Store: b.Store, Hooks: hooks.Of(b.Store), Tag: mirror.Tag(host), Check: r.check, Deleting: b.deleting}
+	m := &fileguard.Mirror{Rule: b.rule(), Store: b.Store, Hooks: b.Store, Tag: mirror.Tag(host), Check: r.check, Deleting: b.deleting}
 	if b.senders.secure {
 		m.Tag = mirror.Tag(b.sender)
 	}
@@ -64,7 +64,7 @@ func (b *inbox) knownDigest(name string) (digest filemq.SHA256, isUnchanged bool
 	if b.mirror == nil {
 		return digest, false
 	}
-	digest, info := hooks.Of(b.Store).Unchanged(name)
+	digest, info := b.Store.Unchanged(name)
 	return digest, info != nil
 }
 
@@ -80,7 +80,7 @@ func (b *inbox) deleting(ctx context.Context, name string, remove func() error) 
 	}
 	defer unlock(false)
 	if err = remove(); err == nil {
-		hooks.Of(b.Store).DropPart(name)
+		b.Store.DropPart(name)
 		b.notifyDeleted(name)
 	}
 	return err
@@ -134,7 +134,7 @@ func (c *Content) forgetAbsent(senders *sync.Map) {
 func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {
 	return func(yield func(mirror.Copy, error) bool) {
 		t.rights.c.departures.await(ctx, t.prefix)
-		store := hooks.Of(t.Store)
+		store := t.Store
 		limit := store.Limit(t.top)
 		arriving := t.incoming.versions()
 		var unflushed []string
@@ -165,7 +165,7 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 }
 
 func (t mirroredTree) isShared(owner context.Context, dir string) bool {
-	_, isExclusive := hooks.Of(t.Store).OwnsDir(owner, dir)
+	_, isExclusive := t.Store.OwnsDir(owner, dir)
 	return !isExclusive
 }
 

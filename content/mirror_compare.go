@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // This file answers the questions with which a sender compares a copy with its source. They change nothing in the tree.
@@ -56,7 +55,7 @@ func (t mirroredTree) presumedState(name string) mirror.State {
 	if info, err := t.senders.Lstat(name); err != nil || info.IsDir() {
 		return mirror.Removed
 	}
-	if known, _ := hooks.Of(t.Store).Indexed(name); !t.senders.Get(name).Covers(known.Entry.SHA256) {
+	if known, _ := t.Store.Indexed(name); !t.senders.Get(name).Covers(known.Entry.SHA256) {
 		return mirror.Modified
 	}
 	return mirror.Intact
@@ -97,7 +96,7 @@ func (t mirroredTree) Examine(ctx context.Context, originals []mirror.Original) 
 // examine compares an entry with the digest want, which is "" for a directory. It has the store read a file again
 // whose record is wrong, and then sets hasWrongRecord.
 func (t mirroredTree) examine(ctx context.Context, name, want string, hasWrongRecord *atomic.Bool) mirror.Finding {
-	store := hooks.Of(t.Store)
+	store := t.Store
 	known, isKnown := store.Indexed(name)
 	correctRecord := func() {
 		store.Reread(name)
@@ -146,7 +145,7 @@ func (t mirroredTree) foreseeAdoption(name string, source disk.Access) mirror.Fi
 	if err != nil || !disk.HasModes || info.Mode().Type() == fs.ModeSymlink {
 		return mirror.Adoptable
 	}
-	has, limit := disk.AccessOf(info), hooks.Of(t.Store).Limit(t.top)
+	has, limit := disk.AccessOf(info), t.Store.Limit(t.top)
 	limit.IsAdopted = true
 	wanted := limit.Of(source, has).ModeFor(has.Group) | has.Mode&0o600
 	if info.IsDir() {
@@ -161,7 +160,7 @@ func (t mirroredTree) foreseeAdoption(name string, source disk.Access) mirror.Fi
 // hasOnlyCopies reports whether a directory and its entries are the sender's. A run would reveal that by deleting them.
 func (t mirroredTree) hasOnlyCopies(owner context.Context, dir string) bool {
 	ownsDir := func(name string) bool {
-		isOwn, _ := hooks.Of(t.Store).OwnsDir(owner, name)
+		isOwn, _ := t.Store.OwnsDir(owner, name)
 		return isOwn
 	}
 	if !ownsDir(dir) {

@@ -78,7 +78,7 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 	d.current = next
 }
 
-// checkOutboxDir implements hooks.StoreConfig.OnDir. A new list makes the servers send the changed modes.
+// checkOutboxDir implements filestore.Config.OnDir. A new list makes the servers send the changed modes.
 func (d *publishedDirs) checkOutboxDir(name string) {
 	if !d.outbox.Check(name) {
 		return
@@ -254,17 +254,17 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
 			return b.setParentModes(ctx, e)
 		}
-		return b.senders.SetModes(b.asOwner(ctx), e, hooks.Of(b.Store).SetModes)
+		return b.senders.SetModes(b.asOwner(ctx), e, b.Store.SetModes)
 	}
 	if err := b.admitDir(ctx, e); err != nil {
 		return err
 	}
-	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	err = b.Store.SetModes(b.asOwner(ctx), e)
 	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
-	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	err = b.Store.SetModes(b.asOwner(ctx), e)
 	if err != nil && refusal != nil {
 		return errtext.New(refusal.Error(), err, refusal)
 	}
@@ -279,7 +279,7 @@ func (b *inbox) limitCopy(ctx context.Context, e filemq.Entry) error {
 	if !framing.IsPrivateFile(e.Modes) || !isCopy || b.rights.check(e.Path) != nil || b.isInstalled(ctx, r) {
 		return nil
 	}
-	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	return b.Store.SetModes(b.asOwner(ctx), e)
 }
 
 // setParentModes changes the modes of the directories of a file that is not the sender's, if the sender has
@@ -289,7 +289,7 @@ func (b *inbox) setParentModes(ctx context.Context, e filemq.Entry) error {
 	if dir.Modes == "" || !b.senders.IsDir(dir.Path) {
 		return nil
 	}
-	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), dir)
+	return b.Store.SetModes(b.asOwner(ctx), dir)
 }
 
 // admitDir returns an error unless the sender may create an empty directory.

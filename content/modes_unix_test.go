@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -22,9 +22,9 @@ func TestAnOutdatedFileIsNotAnnouncedAsPartOfAnOpenDirectory(t *testing.T) {
 		hosttest.WriteFiles(t, dir, name)
 		hosttest.Chmod(t, dir+"/"+name, 0o644)
 	}
-	cfg := dirstore.Config{Dir: dir, Quiet: -time.Nanosecond, NoWatch: true, Scan: time.Hour} // It notices no change.
-	hooks.Of(&cfg).AnnouncesModes = true
-	store := check.Must(dirstore.Open(cfg))
+	cfg := filestore.Config{Dir: dir, Quiet: -time.Nanosecond, NoWatch: true, Scan: time.Hour} // It notices no change.
+	cfg.AnnouncesModes = true
+	store := check.Must(filestore.Open(cfg))
 	defer store.Close()
 	check.NoError(t, store.Settle(t.Context()))
 	source := &sourceWithDirs{Source: store, dirs: &publishedDirs{}, parents: map[string]string{}}

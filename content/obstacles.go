@@ -7,7 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // obstacles returns what the sender must remove to create a file or directory, or an error if it may not.
@@ -69,7 +68,7 @@ func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (de
 		}
 		return err
 	}
-	err = b.obstacleRule().Clear(ctx, o, func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }, remove)
+	err = b.obstacleRule().Clear(ctx, o, func(dir string) { b.Store.ReleaseDir(b.asOwner(ctx), dir) }, remove)
 	if err != nil && b.movesAside() { // The rest is moved once the new entry has been accepted.
 		for _, file := range o.Files {
 			if !b.senders.Missing(file) && !b.isEdited(ctx, file) {

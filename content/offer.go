@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -121,7 +120,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	}
 	f, err := out.Open(ctx, name)
 	if err != nil {
-		hooks.Of(out).Rescan() // so that another attempt finds the current version
+		out.Rescan() // so that another attempt finds the current version
 		return nil, err
 	}
 	is := f.Entry()
@@ -213,7 +212,7 @@ func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
 		}
 	}
 	if len(created) > 0 {
-		_ = hooks.Of(b.Store).AwaitFlushed(created...) // A publisher that needs to know asks confirmDirs.
+		_ = b.Store.AwaitFlushed(created...) // A publisher that needs to know asks confirmDirs.
 	}
 }
 
@@ -245,7 +244,7 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 		}
 	}
 	if len(created) > 0 {
-		first = cmp.Or(first, hooks.Of(b.Store).AwaitFlushed(created...))
+		first = cmp.Or(first, b.Store.AwaitFlushed(created...))
 	}
 	return cmp.Or(first, ctx.Err())
 }

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -17,13 +17,13 @@ import (
 // does not need one.
 type outbox struct {
 	mu    sync.Mutex
-	store *dirstore.Store // guarded by mu; nil before the first file
-	temp  string          // guarded by mu; a directory that close removes, or ""
+	store *filestore.Store // guarded by mu; nil before the first file
+	temp  string           // guarded by mu; a directory that close removes, or ""
 }
 
 // openOutbox returns the store of published files. Without Options.Outbox, it uses a temporary
 // directory if possible.
-func (c *Content) openOutbox() (*dirstore.Store, error) {
+func (c *Content) openOutbox() (*filestore.Store, error) {
 	o := &c.outbox
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -33,18 +33,18 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	case o.store != nil:
 		return o.store, nil
 	}
-	cfg := dirstore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
-	hooks.Of(&cfg).AnnouncesModes = true
-	hooks.Of(&cfg).IsIncomplete = hooks.Of(&c.opt).IsIncomplete
-	hooks.Of(&cfg).MissingSource = hooks.Of(&c.opt).MissingSource
-	hooks.Of(&cfg).KeepsCopies = hooks.Of(&c.opt).KeepsCopies
-	hooks.Of(&cfg).Digests = hooks.Of(&c.opt).Digests
+	cfg := filestore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
+	cfg.AnnouncesModes = true
+	cfg.IsIncomplete = hooks.Of(&c.opt).IsIncomplete
+	cfg.MissingSource = hooks.Of(&c.opt).MissingSource
+	cfg.KeepsCopies = hooks.Of(&c.opt).KeepsCopies
+	cfg.Digests = hooks.Of(&c.opt).Digests
 	cfg.AllNames = c.isArchive()
 	if keeps := hooks.Of(&c.opt).KeepsLink; keeps != nil {
-		hooks.Of(&cfg).KeepsLink = func(name, target string) bool { return keeps(nameOf(name).Name, target) }
+		cfg.KeepsLink = func(name, target string) bool { return keeps(nameOf(name).Name, target) }
 	}
 	if admit := hooks.Of(&c.opt).Admit; admit != nil {
-		hooks.Of(&cfg).Admit = func(name, path string, info fs.FileInfo) error {
+		cfg.Admit = func(name, path string, info fs.FileInfo) error {
 			c.dirs.noteVersion(name, path)
 			return admit(nameOf(name).Name, path, info)
 		}
@@ -53,8 +53,8 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)
 	} else {
-		hooks.Of(&cfg).OnDir = c.dirs.checkOutboxDir
-		o.store, err = dirstore.Open(cfg)
+		cfg.OnDir = c.dirs.checkOutboxDir
+		o.store, err = filestore.Open(cfg)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("content: outbox: %w", err)
@@ -64,24 +64,24 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 
 // openTemp opens the store in a temporary directory, or without a directory if none can be written to.
 // The caller must hold mu.
-func (o *outbox) openTemp(cfg dirstore.Config) error {
+func (o *outbox) openTemp(cfg filestore.Config) error {
 	dir, err := makeTempOutbox(cfg.Logger)
 	if err == nil {
 		o.temp = dir
 		cfg.Dir = dir
-		o.store, err = dirstore.Open(cfg)
+		o.store, err = filestore.Open(cfg)
 	}
 	if err == nil {
 		return nil
 	}
 	cfg.Logger.Info("no temporary directory is available, so copies of files are stored in memory", "error", err)
-	hooks.Of(&cfg).InMemory = true
-	o.store, err = dirstore.Open(cfg)
+	cfg.InMemory = true
+	o.store, err = filestore.Open(cfg)
 	return err
 }
 
 // get returns the store, or nil before the first file.
-func (o *outbox) get() *dirstore.Store {
+func (o *outbox) get() *filestore.Store {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.store
@@ -89,7 +89,7 @@ func (o *outbox) get() *dirstore.Store {
 
 func (o *outbox) status() hooks.StoreStatus {
 	if store := o.get(); store != nil {
-		return hooks.Of(store).Status()
+		return store.Status()
 	}
 	return hooks.StoreStatus{IsIdle: true}
 }

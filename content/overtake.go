@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/order"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
@@ -33,7 +32,7 @@ func (c *incomingFiles) isContested(name string, digest filemq.SHA256) bool {
 // known matches no content.
 func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 	inPieces := c.all()
-	all := hooks.Of(c.store).OpenParts()
+	all := c.store.OpenParts()
 	for _, a := range inPieces {
 		all[a.name] = a.wanted().SHA256
 	}

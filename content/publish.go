@@ -8,7 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Publish sends the file at path to all current and future peers, until Retract or Close is called.
@@ -61,7 +60,7 @@ func (c *Content) unpublish(group, name string) error {
 	}
 	out, err := c.openOutbox()
 	if err == nil {
-		hooks.Of(out).Forget(full)
+		out.Forget(full)
 		c.results.with(func(t *verdict.Table) { t.Release(nameOf(full)) })
 	}
 	return err
@@ -158,7 +157,7 @@ func (c *Content) RetractFrom(group, name string) error {
 		return err
 	}
 	// The file may belong to another member.
-	if err := hooks.Of(out).MarkDeleted(full, now); err != nil {
+	if err := out.MarkDeleted(full, now); err != nil {
 		return err
 	}
 	return c.serveFor(group)

@@ -18,7 +18,7 @@ func (c *Content) survey(ctx context.Context) (files []hooks.Surveyed[hooks.File
 	if err != nil {
 		return nil, err
 	}
-	entries, err := hooks.Of(out).Survey(ctx)
+	entries, err := out.Survey(ctx)
 	for _, s := range entries {
 		if !s.Entry.Deleted {
 			f := hooks.File{SHA256: s.Entry.SHA256.String()}

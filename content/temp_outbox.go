@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // tempOutboxPrefix begins the names of temporary directories for nodes without
@@ -28,12 +28,12 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 		if err != nil || !info.IsDir() || time.Since(info.ModTime()) < tempOutboxGrace {
 			continue
 		}
-		cfg := dirstore.Config{Dir: dir, NoWatch: true, Logger: slog.New(slog.DiscardHandler)} // its damage does not matter
-		store, err := dirstore.Open(cfg)
+		cfg := filestore.Config{Dir: dir, NoWatch: true, Logger: slog.New(slog.DiscardHandler)} // its damage does not matter
+		store, err := filestore.Open(cfg)
 		if err != nil {
 			continue // it is in use, or belongs to another user
 		}
-		again, err := dirstore.Open(cfg)
+		again, err := filestore.Open(cfg)
 		if err == nil {
 			// This system does not support locks, so the owner may still be running.
 			_ = errors.Join(again.Close(), store.Close())

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // A node without an outbox uses a temporary directory. The next start removes the directories of
@@ -28,12 +28,12 @@ func TestDirectoriesOfKilledProcessesAreRemoved(t *testing.T) {
 		return dir
 	}
 	killed, lives, young := groupDir("killed"), groupDir("lives"), groupDir("young")
-	store, err := dirstore.Open(dirstore.Config{Dir: lives})
+	store, err := filestore.Open(filestore.Config{Dir: lives})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer store.Close()
-	again, err := dirstore.Open(dirstore.Config{Dir: lives})
+	again, err := filestore.Open(filestore.Config{Dir: lives})
 	locks := err != nil // without locks, owners can't be checked
 	if !locks {
 		defer again.Close()

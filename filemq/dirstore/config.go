@@ -1,22 +1,20 @@
 package dirstore
 
 import (
-	"cmp"
 	"log/slog"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
-	"github.com/zyremesh/go-zyre/internal/base/preset"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // Defaults of Config.
 const (
-	DefaultQuiet     = time.Second
-	DefaultScan      = time.Second
-	DefaultFiles     = 1_000_000
-	DefaultDeletions = 100_000
-	DefaultPartials  = 1000
+	DefaultQuiet     = filestore.DefaultQuiet
+	DefaultScan      = filestore.DefaultScan
+	DefaultFiles     = filestore.DefaultFiles
+	DefaultDeletions = filestore.DefaultDeletions
+	DefaultPartials  = filestore.DefaultPartials
 )
 
 // Config configures a Store. Only Dir is required.
@@ -77,21 +75,17 @@ type Config struct {
 
 	// Logger logs why a file cannot be published. If nil, warnings and errors go to slog.Default.
 	Logger *slog.Logger
-
-	configHooks
 }
 
 // ReadingFrom is the minimum size, in bytes, of a file for which Config.Reading is called.
-const ReadingFrom = 4 << 20
+const ReadingFrom = filestore.ReadingFrom
 
-// withDefaults returns c with defaults for zero fields.
-func (c Config) withDefaults() Config {
-	c.Quiet = cmp.Or(c.Quiet, DefaultQuiet)
-	c.Quiet = max(c.Quiet, 0)
-	preset.Set(&c.Scan, DefaultScan)
-	preset.Set(&c.Files, DefaultFiles)
-	preset.Set(&c.Deletions, DefaultDeletions)
-	preset.Set(&c.Partials, DefaultPartials)
-	c.Logger = defaultlog.Or(c.Logger)
-	return c
+// Room limits the disk space that received files may use. Sizes are in bytes. A zero field means no
+// limit.
+type Room struct {
+	File   int64 // maximum size of one file
+	Folder int64 // maximum total size of the directory, including partial files
+	// Reserve is the free space that must remain on the disk. If negative, it is 5% of the disk, but
+	// at most 100 MiB. Open logs a warning if the free space is already below the reserve.
+	Reserve int64
 }

@@ -248,3 +248,31 @@ type Subscription struct {
 	// IsIncomplete is true if it has ended before the peer had received everything.
 	IsIncomplete bool
 }
+
+// Surveyed is a result of Store.Survey.
+type Surveyed[Entry any] struct {
+	Entry    Entry
+	Modes    string // as they are announced, without those of its directories
+	Revision uint64 // when it last changed
+}
+
+// Digests are those of a file. SHA1 is zero for a large one.
+type Digests struct {
+	SHA1   [20]byte
+	SHA256 [32]byte
+}
+
+// A DigestCache keeps the digests of files between runs, by absolute path. It must be safe for concurrent use.
+type DigestCache interface {
+	Recall(path string, info fs.FileInfo) (d Digests, isKnown bool)
+	Remember(path string, info fs.FileInfo, d Digests)
+	Forget(path string)
+}
+
+// StoreStatus is the result of Store.Status.
+type StoreStatus struct {
+	Revision uint64 // a filemq.Revision
+	Files    int
+	IsIdle   bool     // Settle would return immediately
+	Changing []string // the files that have kept changing for a few seconds, sorted; must not be modified
+}

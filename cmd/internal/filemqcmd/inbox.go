@@ -11,32 +11,31 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // A clientInbox is a directory of "zyre filemq client". The server replaces and deletes only unmodified copies.
 // Any other file is kept if the server deletes its name, and renamed if the server needs that.
 type clientInbox struct {
-	*dirstore.Store
+	*filestore.Store
 	rule fileguard.Rule
 	log  *slog.Logger
 }
 
 func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 	// The client lists the files when it subscribes, so it reads them immediately.
-	cfg := dirstore.Config{Dir: dir, Quiet: -time.Nanosecond, Logger: log}
+	cfg := filestore.Config{Dir: dir, Quiet: -time.Nanosecond, Logger: log}
 	inherited := map[string]filemq.SHA256{}
 	if _, err := os.Stat(filepath.Join(dir, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
-		hooks.Of(&cfg).FirstDigests = inherited
+		cfg.FirstDigests = inherited
 	}
 	var lastRun time.Time
 	if journal, err := os.Stat(filepath.Join(dir, formats.StoreDir, "journal")); err == nil {
 		lastRun = journal.ModTime() // before Open writes to it
 	}
-	store, err := dirstore.Open(cfg)
+	store, err := filestore.Open(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +44,8 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	receipts.Damage().Report(log, transfer.LostReceipts)
-	receipts.RestoreSpellings(hooks.Of(store))
-	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, AwaitFlushed: hooks.Of(store).AwaitFlushed}, log}
+	store.RestoreSpellings(receipts)
+	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, AwaitFlushed: store.AwaitFlushed}, log}
 	if err := in.inherit(inherited, lastRun); err != nil {
 		return nil, errors.Join(err, in.Close())
 	}
@@ -95,7 +94,7 @@ func (in *clientInbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if !in.rule.Get(e.Path).Covers(e.SHA256) {
 		return nil
 	}
-	return hooks.Of(in.Store).SetModes(ctx, e)
+	return in.Store.SetModes(ctx, e)
 }
 
 // A clientPartial is a file that gets a receipt.
@@ -114,7 +113,7 @@ func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entr
 		return rule.MakeRoom(ctx, is.Path, next, p.to.log)
 	})
 	if errors.Is(err, fileguard.ErrIdentical) {
-		hooks.Of(p.to.Store).DropPart(is.Path)
+		p.to.Store.DropPart(is.Path)
 		return is, nil
 	}
 	return got, err

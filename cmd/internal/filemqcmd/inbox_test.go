@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -25,7 +25,7 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 		check.Must(p.WriteAt([]byte("x"), 0))
 		check.Must(p.Commit(t.Context(), e))
 	}
-	earlier := check.Must(dirstore.Open(dirstore.Config{Dir: dir})) // as a release without receipts does
+	earlier := check.Must(filestore.Open(filestore.Config{Dir: dir})) // as a release without receipts does
 	deliver(earlier, "inherited")
 	deliver(earlier, "updated")
 	deliver(earlier, "edited")

@@ -9,16 +9,15 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/sourcedirs"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // A publishedDir is a directory of "zyre filemq server". It announces the modes of its files and directories, so
 // that clients can keep the private ones private.
 type publishedDir struct {
-	*dirstore.Store
+	*filestore.Store
 	dirs sourcedirs.Dirs
 
 	mu       sync.Mutex
@@ -27,17 +26,17 @@ type publishedDir struct {
 }
 
 // openPublishedDir opens cfg.Dir, whose absolute path is top.
-func openPublishedDir(cfg dirstore.Config, top string) (d *publishedDir, err error) {
+func openPublishedDir(cfg filestore.Config, top string) (d *publishedDir, err error) {
 	d = &publishedDir{dirs: sourcedirs.Dirs{Root: cfg.Dir}}
 	d.outdated, d.outdate = context.WithCancel(context.Background())
-	hooks.Of(&cfg).AnnouncesModes = true
-	hooks.Of(&cfg).OnDir = d.checkDir
-	admit := hooks.Of(&cfg).Admit
-	hooks.Of(&cfg).Admit = func(name, path string, info fs.FileInfo) error {
+	cfg.AnnouncesModes = true
+	cfg.OnDir = d.checkDir
+	admit := cfg.Admit
+	cfg.Admit = func(name, path string, info fs.FileInfo) error {
 		d.dirs.NoteTarget(name, filepath.Join(top, filepath.FromSlash(name)), path)
 		return admit(name, path, info)
 	}
-	d.Store, err = dirstore.Open(cfg)
+	d.Store, err = filestore.Open(cfg)
 	return d, err
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -101,12 +102,12 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 		if err != nil {
 			return errors.Join(console.Usagef("--publish %q: %w", p, err), open.close())
 		}
-		store, err := open.published(dir, dirstore.Config{Links: f.links, ReadOnly: f.readOnly, Quiet: max(f.quiet, 1)})
+		store, err := open.published(dir, filestore.Config{Links: f.links, ReadOnly: f.readOnly, Quiet: max(f.quiet, 1)})
 		if err != nil {
 			return errors.Join(err, open.close())
 		}
 		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: &mountedDir{publishedDir: store}})
-		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, hooks.Of(store.Store).Status)
+		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, store.Store.Status)
 	}
 	if allowed != nil {
 		ctx, stop := context.WithCancel(cmd.Context())

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -22,7 +22,7 @@ func TestAServerLeavesOutSecrets(t *testing.T) {
 		check.NoError(t, check.Must(curve.Generate()).Save(filepath.Join(dir, "me")))
 	}
 	hosttest.WriteFile(t, filepath.Join(source, "key.ln"), filepath.Join(linked, "me_secret"))
-	earlier := check.Must(dirstore.Open(dirstore.Config{Dir: source, Links: []string{linked}, Quiet: -time.Nanosecond})) // It lists them in the journal.
+	earlier := check.Must(filestore.Open(filestore.Config{Dir: source, Links: []string{linked}, Quiet: -time.Nanosecond})) // It lists them in the journal.
 	check.NoError(t, earlier.Settle(t.Context()))
 	check.NoError(t, earlier.Close())
 

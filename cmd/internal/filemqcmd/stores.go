@@ -13,10 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
@@ -53,7 +52,7 @@ type storeSet struct {
 }
 
 // published opens a directory to publish.
-func (f *storeSet) published(dir string, cfg dirstore.Config) (*publishedDir, error) {
+func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, error) {
 	if f.secrets.IsSecret(dir) {
 		return nil, fmt.Errorf("--publish %s: %w", dir, secrets.ErrWithheld)
 	}
@@ -63,13 +62,13 @@ func (f *storeSet) published(dir string, cfg dirstore.Config) (*publishedDir, er
 	}
 	cfg.Dir = dir
 	tree := secrets.NewTree(f.secrets, top)
-	hooks.Of(&cfg).Admit = func(_, path string, _ fs.FileInfo) error {
+	cfg.Admit = func(_, path string, _ fs.FileInfo) error {
 		if tree.Withholds(path) {
 			return secrets.ErrWithheld
 		}
 		return nil
 	}
-	hooks.Of(&cfg).OnSkipped = transfer.ReportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
+	cfg.OnSkipped = transfer.ReportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
 	for i, link := range cfg.Links {
 		cfg.Links[i] = console.ExpandHome(link)
 	}
@@ -96,7 +95,7 @@ func (f *storeSet) inbox(dir string) (*clientInbox, error) {
 	return in, nil
 }
 
-func (f *storeSet) get(cfg dirstore.Config) (*publishedDir, error) {
+func (f *storeSet) get(cfg filestore.Config) (*publishedDir, error) {
 	name, err := filepath.Abs(cfg.Dir)
 	if err != nil {
 		return nil, err

@@ -8,9 +8,9 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -19,7 +19,7 @@ import (
 // An auditor compares the source with the receipts of its copies, and repairs the differences: see transfer.RunAudits.
 // Its scan of the source also copies the directories, and wakes the pruner.
 type auditor struct {
-	src    *dirstore.Store
+	src    *filestore.Store
 	dst    *trackedCopy
 	server *filemq.Server
 	client *filemq.Client
@@ -48,7 +48,7 @@ func (a *auditor) run(ctx context.Context) {
 	watcher.Go(func() {
 		for ctx.Err() == nil {
 			clock.Wake(due)
-			if _, err := a.src.Changes(ctx, filemq.Revision(hooks.Of(a.src).Status().Revision)); err != nil {
+			if _, err := a.src.Changes(ctx, filemq.Revision(a.src.Status().Revision)); err != nil {
 				_ = clock.Sleep(ctx, checkInterval)
 			}
 		}
@@ -69,7 +69,7 @@ func (a *auditor) audit(ctx context.Context) (isSettled bool) {
 	if a.isCopying() {
 		return false
 	}
-	originals, err := hooks.Of(a.src).Survey(ctx)
+	originals, err := a.src.Survey(ctx)
 	if err != nil || a.isCopying() {
 		return false
 	}
@@ -98,7 +98,7 @@ func (a *auditor) audit(ctx context.Context) (isSettled bool) {
 func (a *auditor) defectOf(o *hooks.Surveyed[filemq.Entry]) (_ mirror.Defect, differs bool) {
 	c, name := a.dst, o.Entry.Path
 	r := c.receipts.Get(name)
-	have, exists := hooks.Of(c.Store).Indexed(name)
+	have, exists := c.Store.Indexed(name)
 	switch {
 	case r.IsTombstone():
 		isUsersCopy := c.lastCopied(name) == o.Entry.SHA256 // The user may have removed it.

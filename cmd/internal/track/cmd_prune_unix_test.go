@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -80,7 +80,7 @@ func TestOnceRepairsCopiesWhoseChangesAreInTheJournal(t *testing.T) {
 	mirrorOnce(t, src, dst, 0)
 	hosttest.Chmod(t, dst+"/mode", 0o777)
 	check.NoError(t, os.Chtimes(dst+"/time", time.Time{}, time.Unix(1e9, 0)))
-	store := check.Must(dirstore.Open(dirstore.Config{Dir: dst, Quiet: -1}))
+	store := check.Must(filestore.Open(filestore.Config{Dir: dst, Quiet: -1}))
 	check.NoError(t, errors.Join(store.Settle(t.Context()), store.Close()))
 	mirrorOnce(t, src, dst, 0)
 	check.Equal(t, "the mode", hosttest.Mode(dst+"/mode"), hosttest.Mode(src+"/mode"))

@@ -15,18 +15,17 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // A trackedCopy is the destination directory. A file that the user has created or modified is never
 // lost: it is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
-	*dirstore.Store
+	*filestore.Store
 	receipts *fileguard.Receipts
 	log      *slog.Logger
 	source   string // the directory that is mirrored
@@ -42,8 +41,8 @@ type trackedCopy struct {
 	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
 	followed sync.Map // for each name, the disk.Access of the source that its copy last got in this run
 
-	request func(name string)              // has the server send a file; set before the client subscribes
-	src     atomic.Pointer[dirstore.Store] // the store of source, whose first scan may begin before this is set
+	request func(name string)               // has the server send a file; set before the client subscribes
+	src     atomic.Pointer[filestore.Store] // the store of source, whose first scan may begin before this is set
 
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256
@@ -71,13 +70,13 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := t.storeConfig(dir, log)
 	cfg.Quiet = -time.Nanosecond
-	hooks.Of(&cfg).Preserve = hooks.ExactModes
-	hooks.Of(&cfg).KeepDir = c.keepsDir
+	cfg.Preserve = filestore.ExactModes
+	cfg.KeepDir = c.keepsDir
 	c.inherited = map[string]filemq.SHA256{}
 	if _, err := os.Stat(filepath.Join(dir, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
-		hooks.Of(&cfg).FirstDigests = c.inherited
+		cfg.FirstDigests = c.inherited
 	}
-	store, err := dirstore.Open(cfg)
+	store, err := filestore.Open(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -85,8 +84,8 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
-	receipts.RestoreSpellings(hooks.Of(store))
-	limitGarbage(hooks.Of(store).Status().Files)
+	store.RestoreSpellings(receipts)
+	limitGarbage(store.Status().Files)
 	c.Store = store
 	c.receipts = receipts
 	if t.Prune {
@@ -113,7 +112,7 @@ func (c *trackedCopy) isFile(mode fs.FileMode) bool {
 
 // rule returns the rule of ownership: a file belongs to the mirror if it has a receipt.
 func (c *trackedCopy) rule() fileguard.Rule {
-	return fileguard.Rule{Receipts: c.receipts, AwaitFlushed: hooks.Of(c.Store).AwaitFlushed}
+	return fileguard.Rule{Receipts: c.receipts, AwaitFlushed: c.Store.AwaitFlushed}
 }
 
 // compare notes the files that are already identical in src, since they will not be copied. It warns
@@ -169,7 +168,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		slices.Sort(orphans)
 		c.log.Warn("keeping the copies of files that are missing from the source, because the source has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
-	if err := hooks.Of(c.Store).AwaitFlushed(updated...); err != nil {
+	if err := c.Store.AwaitFlushed(updated...); err != nil {
 		return err
 	}
 	return c.receipts.Put(changes...)
@@ -236,7 +235,7 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 // before the store has published its deletion, nothing would send it again.
 func (c *trackedCopy) isPublished(name string) (isPublished bool) {
 	if src := c.src.Load(); src != nil { // Otherwise, the client has yet to list the copies.
-		_, isPublished = hooks.Of(src).Indexed(name)
+		_, isPublished = src.Indexed(name)
 	}
 	return isPublished
 }
@@ -260,7 +259,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) (isE
 	if slices.ContainsFunc(o.Files, c.isPublished) {
 		return true
 	}
-	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
+	release := func(dir string) { c.Store.ReleaseDir(ctx, dir) }
 	_ = c.rule().Clear(ctx, o, release, func(file string) error {
 		if info, err := c.sourceInfo(file); err == nil && c.isFile(info.Mode()) {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
@@ -314,7 +313,7 @@ func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Ent
 		return present, err
 	})
 	if errors.Is(err, fileguard.ErrIdentical) {
-		hooks.Of(c.Store).DropPart(is.Path)
+		c.Store.DropPart(is.Path)
 		got = is
 		err = nil
 	}

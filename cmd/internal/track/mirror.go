@@ -19,10 +19,10 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
@@ -47,11 +47,11 @@ type Mirror struct {
 func (t *Mirror) isFinite() bool { return t.Limit > 0 || t.Once }
 
 // storeConfig returns the settings that both directories share.
-func (t *Mirror) storeConfig(dir string, log *slog.Logger) dirstore.Config {
-	cfg := dirstore.Config{Dir: dir, AllNames: true, Logger: log}
-	hooks.Of(&cfg).Archive = t.Archive
-	hooks.Of(&cfg).NeedsChangeTime = t.Prune
-	hooks.Of(&cfg).Excludes = t.Exclude.Match
+func (t *Mirror) storeConfig(dir string, log *slog.Logger) filestore.Config {
+	cfg := filestore.Config{Dir: dir, AllNames: true, Logger: log}
+	cfg.Archive = t.Archive
+	cfg.NeedsChangeTime = t.Prune
+	cfg.Excludes = t.Exclude.Match
 	if t.Once { // A commit checks whether the user has changed its file, and a stalled run scans the source again.
 		cfg.NoWatch = true
 		cfg.Scan = time.Hour
@@ -283,7 +283,7 @@ func (t *Mirror) clientConfig(a *auditor, keys *curve.Cert, events *transfer.Que
 		Endpoint: "tcp://" + a.server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: a.dst.log,
 		Notify: func(ev filemq.Event) {
 			if errors.Is(ev.Err, filemq.ErrContent) {
-				hooks.Of(a.src).Reread(ev.Entry.Path)
+				a.src.Reread(ev.Entry.Path)
 			}
 			a.noteEvent(&ev)
 			t.notify(events, &ev)
@@ -297,7 +297,7 @@ func (t *Mirror) clientConfig(a *auditor, keys *curve.Cert, events *transfer.Que
 
 // scan waits until both stores know their files, so that the client recognizes those that Dest already has
 // when it subscribes. It reports false if that takes longer than scanTimeout.
-func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy) (isComplete bool, err error) {
+func (t *Mirror) scan(ctx context.Context, src *filestore.Store, dst *trackedCopy) (isComplete bool, err error) {
 	if t.isFinite() {
 		if err := t.noteOutdated(ctx, unsettled{src, dst.differing}, dst); err != nil {
 			return false, err
@@ -323,7 +323,7 @@ func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy
 
 // checkScanned returns an error if src has yet to read files. An edit that preserves the size and the time
 // shows only then.
-func (t *Mirror) checkScanned(ctx context.Context, src *dirstore.Store) error {
+func (t *Mirror) checkScanned(ctx context.Context, src *filestore.Store) error {
 	settle, cancel := context.WithTimeout(ctx, finishTime)
 	defer cancel()
 	if src.Settle(settle) == nil {
@@ -333,23 +333,23 @@ func (t *Mirror) checkScanned(ctx context.Context, src *dirstore.Store) error {
 }
 
 // openSource opens the source, whose store mirrors the directories to dst as it scans them.
-func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
+func (t *Mirror) openSource(dst *trackedCopy) (*filestore.Store, error) {
 	dst.restrictRoot()
 	cfg := t.storeConfig(t.Source, dst.log)
 	cfg.Snapshot = t.snapshotInterval()
 	cfg.ReadOnly = t.ReadOnly || t.Prune
 	if t.Prune {
-		hooks.Of(&cfg).JournalIn = dst.receipts.Root()
-		hooks.Of(&cfg).KeepsCopies = true
+		cfg.JournalIn = dst.receipts.Root()
+		cfg.KeepsCopies = true
 	}
 	report := transfer.ReportSkipped(dst.log, t.Source, "pass --archive to copy links")
-	hooks.Of(&cfg).OnSkipped = func(n hooks.Skipped) {
+	cfg.OnSkipped = func(n filestore.Skipped) {
 		dst.firstScan.end(n)
 		report(n)
 	}
-	hooks.Of(&cfg).AnnouncesModes = true
-	hooks.Of(&cfg).OnDir = func(name string) { dst.firstScan.addDir(name, dst.mirrorDir(name)) }
-	store, err := dirstore.Open(cfg)
+	cfg.AnnouncesModes = true
+	cfg.OnDir = func(name string) { dst.firstScan.addDir(name, dst.mirrorDir(name)) }
+	store, err := filestore.Open(cfg)
 	dst.src.Store(store)
 	isUnwritable := !cfg.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))
 	if isUnwritable || errors.Is(err, filemq.ErrBusy) {

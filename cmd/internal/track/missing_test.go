@@ -15,15 +15,15 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // openStalled opens both directories without a transfer between them, as if copying were very slow.
-func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
+func openStalled(t *testing.T, m *Mirror) (*filestore.Store, *trackedCopy) {
 	t.Helper()
-	src, err := dirstore.Open(dirstore.Config{Dir: m.Source, AllNames: true, Quiet: -time.Nanosecond})
+	src, err := filestore.Open(filestore.Config{Dir: m.Source, AllNames: true, Quiet: -time.Nanosecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = dst.Close() })
-	for _, store := range []*dirstore.Store{src, dst.Store} {
+	for _, store := range []*filestore.Store{src, dst.Store} {
 		if err := store.Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -13,10 +13,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // FILEMQ carries the mode of each file. Directories are mirrored directly, when the source's store
@@ -54,7 +53,7 @@ func dirRule(source, has disk.Access) *disk.Copy {
 }
 
 // checkRoots follows the modes of the source and of waiting directories, unless either directory was moved, which it reports.
-func (c *trackedCopy) checkRoots(src *dirstore.Store) (isMoved bool) {
+func (c *trackedCopy) checkRoots(src *filestore.Store) (isMoved bool) {
 	if src.Moved() != nil || c.Moved() != nil {
 		return true
 	}
@@ -158,7 +157,7 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 			e.Modes = disk.FileModes(has)
 		}
 	}
-	return c.receipts.SetModes(c.context(ctx), e, hooks.Of(c.Store).SetModes)
+	return c.receipts.SetModes(c.context(ctx), e, c.Store.SetModes)
 }
 
 // noteFollowed records that the mode of a file has arrived. Any other mode of its copy is then the user's.
@@ -181,13 +180,13 @@ func (c *trackedCopy) mirrorDir(name string) (wasCurrent bool) {
 		if c.pruner != nil {
 			c.pruner.isDue.Store(true)
 		} else {
-			hooks.Of(c.Store).PruneDirs()
+			c.Store.PruneDirs()
 		}
 		return true
 	}
 	mode, isDir := c.sourceDirMode(name)
 	if isDir && c.adopts {
-		c.warnOnce("cannot adopt a directory", name, hooks.Of(c.Store).AdoptDir(context.Background(), name))
+		c.warnOnce("cannot adopt a directory", name, c.Store.AdoptDir(context.Background(), name))
 	}
 	have, err := c.peek(name) // If a parent is a link, that directory differs already.
 	switch {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Users remove a secret from a private directory before they give others access to it. The copy must do both
@@ -172,7 +171,7 @@ func (c *trackedCopy) willDelete(name string) bool {
 	case c.pruner != nil:
 		return c.receipts.Get(name).Mirror == c.mirror.MarkOf(name)
 	case src != nil: // It deletes only the files of which it has a record.
-		original, isPublished := hooks.Of(src).Indexed(name)
+		original, isPublished := src.Indexed(name)
 		return isPublished || original.IsDeleted
 	}
 	return true
@@ -196,7 +195,7 @@ func (c *trackedCopy) isUnmodified(name string) bool {
 	if err != nil || !c.isFile(info.Mode()) || receipt.Digest().IsZero() {
 		return false
 	}
-	have, isIndexed := hooks.Of(c.Store).Indexed(name)
+	have, isIndexed := c.Store.Indexed(name)
 	return !isIndexed || !describes(&have.Entry, info) || receipt.Covers(have.Entry.SHA256)
 }
 
@@ -225,7 +224,7 @@ func (c *trackedCopy) finishOpenings(hasDeletionsLeft bool) error {
 			opened = append(opened, dir+"/")
 		}
 	}
-	return hooks.Of(c.Store).AwaitFlushed(opened...)
+	return c.Store.AwaitFlushed(opened...)
 }
 
 func (c *trackedCopy) open(dir string) {

@@ -20,7 +20,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // disksLifetime is how long the source's mount points are reused for the marks of new copies.
@@ -53,7 +52,7 @@ type pruner struct {
 func (p *pruner) view() *fileguard.Mirror {
 	source, _ := filepath.Abs(p.source.Dir) // Without a working directory, nothing is copied either.
 	return &fileguard.Mirror{
-		Rule: p.dst.rule(), Store: p.dst.Store, Hooks: hooks.Of(p.dst.Store),
+		Rule: p.dst.rule(), Store: p.dst.Store, Hooks: p.dst.Store,
 		Tag: mirror.Tag(source), DiskOf: p.diskOf, Check: p.check, Deleting: p.deleting,
 	}
 }
@@ -99,7 +98,7 @@ func (p *pruner) deleting(_ context.Context, name string, remove func() error) e
 }
 
 func (p *pruner) digestOf(name string) string {
-	if f, isPublished := hooks.Of(p.dst.src.Load()).Indexed(name); isPublished {
+	if f, isPublished := p.dst.src.Load().Indexed(name); isPublished {
 		return f.Entry.SHA256.String()
 	}
 	return ""
@@ -141,7 +140,7 @@ func (p *pruner) follow(ctx context.Context) {
 	var revision uint64
 	problem := ""
 	for clock.Sleep(ctx, min(max(checkInterval, busyPauseFactor*p.planTime), maxPrunePause)) == nil {
-		if now := hooks.Of(p.dst.src.Load()).Status().Revision; p.isDue.Swap(false) || now != revision {
+		if now := p.dst.src.Load().Status().Revision; p.isDue.Swap(false) || now != revision {
 			revision = now
 			p.prune(ctx)
 		}

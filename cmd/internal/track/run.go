@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 const (
@@ -198,7 +197,7 @@ func (t *trackRun) awaitCopies(ctx context.Context, settle func(context.Context)
 		}
 		if min(time.Since(progressed), time.Since(rescanned)) > rescanAfter {
 			began := time.Now()
-			hooks.Of(t.src.Store).Rescan()
+			t.src.Store.Rescan()
 			if rescanned.Compare(progressed) <= 0 { // The first one of a stall may take longer than finishTime.
 				_ = settle(ctx)
 				progressed = progressed.Add(time.Since(began))
@@ -213,7 +212,7 @@ func (t *trackRun) awaitCopies(ctx context.Context, settle func(context.Context)
 
 // isWorking reports whether a missing file is being written for the first time, or a copy is being deleted.
 func (t *trackRun) isWorking() bool {
-	for name := range hooks.Of(t.dst.Store).OpenParts() {
+	for name := range t.dst.Store.OpenParts() {
 		if t.pending[name] != nil && !t.hasFailed[name] {
 			return true
 		}

@@ -10,9 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // A file is settled if an earlier run has copied it, and the first scans have found both it and its copy
@@ -33,7 +32,7 @@ func (s *firstScan) addDir(name string, wasCurrent bool) {
 	}
 }
 
-func (s *firstScan) end(skipped hooks.Skipped) {
+func (s *firstScan) end(skipped filestore.Skipped) {
 	if s != nil && !s.isOver {
 		s.isOver = true
 		s.hasWork = s.hasWork || skipped.Unpublished > 0
@@ -44,12 +43,12 @@ func (s *firstScan) end(skipped hooks.Skipped) {
 func (s *firstScan) isQuiet() bool { return s.isOver && !s.hasWork }
 
 // findSettled sets c.differing, unless ctx ends before both stores have been scanned.
-func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
+func (c *trackedCopy) findSettled(ctx context.Context, src *filestore.Store) {
 	differing := map[string]bool{}
 	var err error
 	// collect adds the other names of a store to differing, and returns how many are untouched and pass the test.
-	collect := func(store *dirstore.Store, passes func(name string) bool) (passed int) {
-		_, _, listErr := hooks.Of(store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
+	collect := func(store *filestore.Store, passes func(name string) bool) (passed int) {
+		_, _, listErr := store.SnapshotOf(ctx, func(name string, isUntouched bool) bool {
 			if isUntouched && passes(name) {
 				passed++
 			} else {
@@ -63,7 +62,7 @@ func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
 	untouched := collect(src, func(string) bool { return true })
 	if settled := collect(c.Store, func(name string) bool { return c.isSettled(src, name) }); settled < untouched {
 		collect(src, func(name string) bool {
-			_, hasCopy := hooks.Of(c.Store).Indexed(name)
+			_, hasCopy := c.Store.Indexed(name)
 			return hasCopy
 		})
 	}
@@ -72,9 +71,9 @@ func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
 	}
 }
 
-func (c *trackedCopy) isSettled(src *dirstore.Store, name string) bool {
-	original, _ := hooks.Of(src).Indexed(name)
-	have, _ := hooks.Of(c.Store).Indexed(name)
+func (c *trackedCopy) isSettled(src *filestore.Store, name string) bool {
+	original, _ := src.Indexed(name)
+	have, _ := c.Store.Indexed(name)
 	if !original.IsUntouched || original.Entry.SHA256 != have.Entry.SHA256 {
 		return false
 	}
@@ -93,7 +92,7 @@ func (c *trackedCopy) hasReceipt(name string, digest filemq.SHA256) bool {
 
 // unsettled is a store without its settled files.
 type unsettled struct {
-	*dirstore.Store
+	*filestore.Store
 	differing map[string]bool // the files that were not settled at the start; nil means all
 }
 
@@ -102,7 +101,7 @@ func (u unsettled) includes(name string, isUntouched bool) bool {
 }
 
 func (u unsettled) omits(name string) bool {
-	f, _ := hooks.Of(u.Store).Indexed(name)
+	f, _ := u.Store.Indexed(name)
 	return !u.includes(name, f.IsUntouched)
 }
 
@@ -114,7 +113,7 @@ func (u unsettled) isEmpty() bool {
 
 // Snapshot implements filemq.Source.
 func (u unsettled) Snapshot(ctx context.Context) (filemq.State, error) {
-	entries, revision, err := hooks.Of(u.Store).SnapshotOf(ctx, u.includes)
+	entries, revision, err := u.Store.SnapshotOf(ctx, u.includes)
 	return filemq.State{Entries: entries, Revision: filemq.Revision(revision)}, err
 }
 
@@ -136,9 +135,9 @@ func (c *trackedCopy) flush(files, dirs []string) error {
 	}
 	root := c.receipts.Root()
 	if last, _ := root.ReadFile(flushedName); isKnown && bytes.Equal(last, state.Sum(nil)) {
-		return hooks.Of(c.Store).AwaitFlushed(files...)
+		return c.Store.AwaitFlushed(files...)
 	}
-	err := hooks.Of(c.Store).AwaitFlushed(slices.Concat(files, dirs)...)
+	err := c.Store.AwaitFlushed(slices.Concat(files, dirs)...)
 	if err == nil {
 		_ = root.WriteFile(flushedName, state.Sum(nil), 0o600) // Without it, the next run flushes them again.
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 // ReceiptsName is the file in which track and filemq client record the digests of copied files. Its receipts
@@ -46,11 +46,11 @@ func DeclareMirrorOutput(ctx context.Context, asJSON bool) {
 	}
 }
 
-// ReportSkipped returns a hooks.StoreConfig.OnSkipped that logs how many entries of dir are left out. It logs
+// ReportSkipped returns a filestore.Config.OnSkipped that logs how many entries of dir are left out. It logs
 // again when that number has more than doubled. advice applies to hidden names and links.
-func ReportSkipped(log *slog.Logger, dir, advice string) func(hooks.Skipped) {
+func ReportSkipped(log *slog.Logger, dir, advice string) func(filestore.Skipped) {
 	reported := 0
-	return func(n hooks.Skipped) {
+	return func(n filestore.Skipped) {
 		sum := n.Hidden + n.Links + n.Special
 		if sum <= 2*reported || log == nil {
 			return

@@ -31,7 +31,7 @@ func (s *Receipts) HasHardLinks(name string) bool {
 	return err == nil && disk.HasHardLinks(info)
 }
 
-// SetModes calls set, which is hooks.Store.SetModes. An adopted file keeps its time for as long as it has other names,
+// SetModes calls set, which is filestore.Store.SetModes. An adopted file keeps its time for as long as it has other names,
 // which may be the user's. A new mode separates it from those.
 func (s *Receipts) SetModes(ctx context.Context, e engine.Entry, set func(context.Context, engine.Entry) error) error {
 	if s.Get(e.Path).WasLinked && s.HasHardLinks(e.Path) {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -107,7 +106,7 @@ func TestCommitKeepsTheReceiptValidAtEveryStep(t *testing.T) {
 
 func TestFollowCopiesReceiptsToTheNewNames(t *testing.T) {
 	s := openWith(t, nil, Receipt{Name: "dir/a", Sender: "ann"}, Receipt{Name: "dir/b", Sender: "bob"})
-	rename := hooks.Rename{Files: map[string]string{"dir/a": "DIR/a", "dir/b": "DIR/b"}}
+	rename := Rename{Files: map[string]string{"dir/a": "DIR/a", "dir/b": "DIR/b"}}
 	if err := s.Follow(rename); err != nil {
 		t.Fatal(err)
 	}

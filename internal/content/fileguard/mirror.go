@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // maxDeletions is how many copies are deleted concurrently, so that they share flushes.
@@ -26,7 +25,7 @@ const maxDeletions = 64
 type Mirror struct {
 	Rule  // without Overwrite, and Owns accepts only the sender's own files
 	Store MirrorStore
-	Hooks *hooks.Store[engine.Entry, engine.SHA256] // belongs to Store
+	Hooks MirrorStore // belongs to Store
 
 	Tag    string                   // identifies the sender
 	DiskOf func(name string) string // the Tag of the disk that the original is on, or "" if that is unknown
@@ -41,6 +40,13 @@ type Mirror struct {
 type MirrorStore interface {
 	Deleter
 	Conflict(name string) error
+	IsMisspelled(name string) bool
+	Unchanged(name string) (engine.SHA256, fs.FileInfo)
+	OwnedDirs(ctx context.Context, prefix string) map[string]string
+	OwnsDir(ctx context.Context, name string) (isOwn, isExclusive bool)
+	MarkDir(ctx context.Context, name, mark string) error
+	HandOverDir(ctx context.Context, name string, isShared bool) error
+	RemoveDirs(ctx context.Context, names []string) error
 }
 
 type mirrorKey struct{}

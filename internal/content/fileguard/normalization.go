@@ -10,9 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Unicode has several encodings of a letter such as é. Most file systems treat them as different names. APFS
@@ -100,17 +98,4 @@ func (s *Receipts) SpellingOf(listed string) string {
 		return listed
 	}
 	return found
-}
-
-// RestoreSpellings makes a store that has just been opened know the copies under the names of their receipts. Its
-// journal may have lost them in a crash, and that of release 0.9.0 has the names as the disk lists them.
-func (s *Receipts) RestoreSpellings(store *hooks.Store[engine.Entry, engine.SHA256]) {
-	names := slices.DeleteFunc(s.log.Keys(""), func(name string) bool {
-		if IsASCII(name) {
-			return true
-		}
-		_, isIndexed := store.Indexed(name)
-		return isIndexed || !s.finder.IgnoresForm(name)
-	})
-	_ = store.AwaitFlushed(names...) // It restores the names even if the flush fails.
 }

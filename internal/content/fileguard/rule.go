@@ -29,7 +29,7 @@ var (
 // The caller checks that the sender may publish the names.
 type Rule struct {
 	*Receipts
-	// AwaitFlushed is hooks.Store.AwaitFlushed of the directory's store.
+	// AwaitFlushed is filestore.Store.AwaitFlushed of the directory's store.
 	AwaitFlushed func(names ...string) error
 	// Sender is that of new receipts. It is empty in a directory with a single source.
 	Sender string

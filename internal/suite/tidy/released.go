@@ -71,6 +71,8 @@ func surfaceOwners(f *GoFile) []string {
 		return []string{"cmd"} // it writes the state and the messages of "zyre chat"
 	case f.Dir() == "internal/content/fileguard":
 		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox
+	case f.Dir() == "internal/content/filestore":
+		return []string{"filemq"} // it writes the state of a dirstore.Store
 	case f.Dir() == "internal/roster/rosterfile":
 		return []string{"roster"} // it writes the invitations in a roster directory
 	case slices.Contains([]string{"interop", "examples", "internal"}, topDir):

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
 const groupFiles = 100
@@ -30,7 +30,7 @@ func nameInGroup(i int) string { return fmt.Sprintf("tree/%d/%d", i%4, i) }
 // The store runs in this process, so that its permission check can stop it between two renames.
 func TestAPowerCutInTheMiddleOfAGroup(t *testing.T) {
 	c := newLab(t).card("card", onlyWhatIsFlushed)
-	store, err := dirstore.Open(dirstore.Config{Dir: c.path("card")})
+	store, err := filestore.Open(filestore.Config{Dir: c.path("card")})
 	c.must(err)
 	defer store.Close()
 	receipts, err := fileguard.Open(c.path("card"), ".senders", nil)
@@ -63,7 +63,7 @@ func TestAPowerCutInTheMiddleOfAGroup(t *testing.T) {
 }
 
 // start writes all files, and commits them in the background. It closes done when all have their results.
-func (d *delivery) start(c *card, store *dirstore.Store, receipts *fileguard.Receipts, beforeRename func() error) (done chan struct{}) {
+func (d *delivery) start(c *card, store *filestore.Store, receipts *fileguard.Receipts, beforeRename func() error) (done chan struct{}) {
 	ctx := fileguard.WithPermission(c.ctx, beforeRename)
 	var parts []filemq.Partial
 	for i := range groupFiles {

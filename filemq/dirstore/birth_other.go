@@ -1,6 +1,0 @@
-//go:build !linux
-
-package dirstore
-
-// birthTime returns 0, so only its inode identifies a directory.
-func birthTime(string) int64 { return 0 }

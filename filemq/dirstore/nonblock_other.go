@@ -1,5 +1,0 @@
-//go:build !unix
-
-package dirstore
-
-const nonblock = 0 // this system has no named pipes in directories

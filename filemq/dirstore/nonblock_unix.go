@@ -1,8 +1,0 @@
-//go:build unix
-
-package dirstore
-
-import "syscall"
-
-// nonblock keeps the open of a named pipe without a writer from blocking.
-const nonblock = syscall.O_NONBLOCK

@@ -1,7 +1,0 @@
-//go:build !unix
-
-package dirstore
-
-import "testing"
-
-func pipe(*testing.T, string) {}

@@ -1,0 +1,243 @@
+package filestore
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/fsnotify/fsnotify"
+
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+)
+
+// canWatch is false where directories are only scanned.
+var canWatch = canWatchOn(runtime.GOOS, runtime.GOARCH)
+
+func canWatchOn(system, arch string) bool {
+	switch system {
+	case "darwin", "ios", "freebsd", "netbsd", "openbsd", "dragonfly":
+		// With kqueue, fsnotify opens every file of a watched directory, including those that arrive
+		// later. Counting them first would not keep the process from running out of descriptors.
+		return false
+	case "windows":
+		// Nobody can rename a directory while one below it is being watched (fsnotify issue 356).
+		return false
+	}
+	// On MIPS, fsnotify reads its events from an unaligned buffer. That crashes the program unless the
+	// kernel emulates such reads.
+	return !strings.HasPrefix(arch, "mips")
+}
+
+// Limits on watches. Beyond them, the directory is only scanned.
+const (
+	maxDirs  = 8192 // the per-user inotify limit on small machines
+	maxDirty = 4096 // names; with more, a scan is cheaper
+)
+
+// watch collects change notifications for a directory tree. They are only hints about what to check
+// again. complete reports whether the whole tree is being watched.
+type watch struct {
+	dir     string // the path for the system
+	rules   nameRules
+	watcher *fsnotify.Watcher
+	wake    chan struct{} // holds one token: there are changes
+	done    chan struct{} // closed when the goroutine has ended
+
+	mu          sync.Mutex
+	changes     changes         // guarded by mu
+	failed      error           // guarded by mu; why directories are not watched
+	directories map[string]bool // guarded by mu; watched directories, up to maxDirs
+}
+
+// changes are what a watch has collected.
+type changes struct {
+	names       map[string]bool // changed files and directories; true if the name was removed or renamed
+	directories map[string]bool // watched directories that were removed
+	all         bool            // there are too many names, so everything has to be scanned
+	// stale means that a directory was renamed, or may have been. The system keeps watching it and
+	// the directories in it, but under their old paths. So the watch has to be replaced.
+	stale bool
+}
+
+func noChanges() changes { return changes{names: map[string]bool{}, directories: map[string]bool{}} }
+
+// newWatch starts the goroutine that receives change notifications. It fails if the system does not
+// support them, or its limit is reached.
+func newWatch(dir string, rules nameRules) (*watch, error) {
+	from, err := fsnotify.NewWatcher()
+	if err != nil {
+		return nil, nameLimit(err)
+	}
+	w := &watch{
+		dir: dir, rules: rules, watcher: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
+		changes: noChanges(), directories: map[string]bool{},
+	}
+	go func() {
+		defer close(w.done)
+		forward(from, w.take, w.markMissed)
+	}()
+	return w, nil
+}
+
+// close ends the goroutine and waits for it.
+func (w *watch) close() error {
+	err := w.watcher.Close()
+	<-w.done
+	return err
+}
+
+// While changes keep coming, they are read for readPeriod, and then left to accumulate for readPause, so that
+// one system call returns many. The scanner waits longer than that anyway.
+const (
+	readPeriod = 5 * time.Millisecond
+	readPause  = minCheckInterval / 2
+)
+
+// forward passes on what a watcher reports, until it is closed.
+func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
+	events, errs := from.Events, from.Errors
+	var resumed time.Time
+	for events != nil || errs != nil {
+		select {
+		case ev, ok := <-events:
+			if !ok {
+				events = nil
+				continue
+			}
+			take(ev)
+			if time.Since(resumed) > readPeriod {
+				time.Sleep(readPause)
+				resumed = time.Now()
+			}
+		case _, ok := <-errs:
+			if !ok {
+				errs = nil
+				continue
+			}
+			missed() // usually an overflow
+		}
+	}
+}
+
+// take records the name of one change, if files of that name are published.
+func (w *watch) take(ev fsnotify.Event) {
+	rel, err := filepath.Rel(w.dir, ev.Name)
+	if err != nil {
+		w.markMissed()
+		return
+	}
+	name := filepath.ToSlash(rel)
+	if file, _ := w.rules.published(name); name == "." || w.rules.check(file) != nil {
+		return
+	}
+	w.mu.Lock()
+	c := &w.changes
+	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
+	if left && w.forget(name) {
+		c.directories[name] = true
+		c.stale = c.stale || ev.Has(fsnotify.Rename)
+	}
+	if len(c.names) < maxDirty {
+		c.names[name] = c.names[name] || left
+	} else {
+		c.all = true
+	}
+	w.mu.Unlock()
+	w.wakeUp()
+}
+
+// forget removes a deleted or renamed directory and its subdirectories from the watched set,
+// because a later directory with that name needs a new watch. It reports whether the directory was
+// watched. The caller must hold mu.
+func (w *watch) forget(name string) bool {
+	if !w.directories[name] {
+		return false
+	}
+	for fold := range w.directories {
+		if fold == name || strings.HasPrefix(fold, name+"/") {
+			delete(w.directories, fold)
+		}
+	}
+	return true
+}
+
+// markMissed records that changes were lost.
+func (w *watch) markMissed() {
+	w.mu.Lock()
+	w.changes.stale = true
+	w.mu.Unlock()
+	w.wakeUp()
+}
+
+func (w *watch) wakeUp() { clock.Wake(w.wake) }
+
+// fetch returns the collected changes.
+func (w *watch) fetch() changes {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c := w.changes
+	w.changes = noChanges()
+	return c
+}
+
+// add watches one directory, which may be ".". The caller must scan it afterwards, because only
+// later changes are reported.
+func (w *watch) add(name string) {
+	w.mu.Lock()
+	known := w.directories[name]
+	full := len(w.directories) >= maxDirs
+	w.directories[name] = true // before the system can report that it was renamed
+	w.mu.Unlock()
+	if known {
+		return
+	}
+	err := errTooMany
+	if !full {
+		err = w.watcher.Add(filepath.Join(w.dir, filepath.FromSlash(name)))
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if err != nil {
+		w.failed = nameLimit(err)
+		delete(w.directories, name)
+	}
+}
+
+var errTooMany = errors.New("too many directories to watch")
+
+// nameLimit adds the name of the relevant setting to the error for an exhausted watch limit. Linux
+// misleadingly reports a full disk, or too many open files.
+func nameLimit(err error) error {
+	setting := ""
+	switch {
+	case runtime.GOOS != "linux" && runtime.GOOS != "android":
+	case errors.Is(err, syscall.ENOSPC):
+		setting = "fs.inotify.max_user_watches"
+	case errors.Is(err, syscall.EMFILE):
+		setting = "fs.inotify.max_user_instances, or the number of files that a process may open (ulimit -n)"
+	}
+	if setting == "" {
+		return err
+	}
+	return fmt.Errorf("the system's limit on file watches has been reached: raise %s: %w", setting, err)
+}
+
+// restart prepares for a scan that adds every directory again, in case that works now.
+func (w *watch) restart() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.failed = nil
+}
+
+// complete returns nil if every added directory is watched. Otherwise, it returns the
+// reason, and only a scan finds all changes.
+func (w *watch) complete() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.failed
+}

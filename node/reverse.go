@@ -123,9 +123,12 @@ func (p *peer) reverseDue(cfg *Config) mono.Time {
 	r := &p.path.reverse
 	delay := max(dialBackoff.First, r.backoff)
 	mayBeUnableToDial := p.recv.link == 0 || p.path.inbound == Reverse
-	sessionDependsOnIt := p.visible() && p.isLossless() && mayBeUnableToDial
-	if sessionDependsOnIt || r.requestedFor != 0 { // a peer that asks has entered, even if this node has not
+	// An offer that stands in for the peer's dial is repeated as often as a dial.
+	switch {
+	case p.visible() && mayBeUnableToDial, r.requestedFor != 0: // a peer that asks has entered, even if this node has not
 		delay = min(delay, p.scaledTimeout(dialBackoff.Max, dialRoundTrips))
+	case mayBeUnableToDial: // it may only be busy with a crowd, and no session can expire yet
+		delay = min(delay, p.retryTimeout(dialBackoff.Max, dialRoundTrips))
 	}
 	return max(p.reverseNeededAt(cfg), r.offeredAt.Add(delay))
 }

@@ -13,7 +13,7 @@
 // Close has confirmed is missing, if a node counts fewer losses than there were, or if a session ends although its
 // nodes were not cut off for Expired. They are cut off while the fades continue and the network delivers no TCP data in
 // one of the two directions, except for unfinished handshakes. That time counts from the first ENTER, and is measured
-// by the network, not by the nodes.
+// by the network, not by the nodes. The test also fails unless the two have a session 10 s after the last fade.
 //
 // TestACrashIsDetectedWithinAboutASecond checks that this tolerance does not delay the EXIT of a dead peer.
 //

@@ -9,12 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// checkRecovery checks that a and b are connected after the fades.
-func (p *pair) checkRecovery(a, b *account) {
-	_, seesB := a.node.Peer(b.node.ID())
-	_, seesA := b.node.Peer(a.node.ID())
+// checkConnected waits until the given time after the last fade, and checks that a and b have a session then.
+func (p *pair) checkConnected(after time.Duration) {
+	p.runUntil(p.spells[1].until + after)
+	_, seesB := p.a.node.Peer(p.b.node.ID())
+	_, seesA := p.b.node.Peer(p.a.node.ID())
 	if !seesA || !seesB {
-		p.fail("not connected: a and b have no session %v after the last fade", recoverFor)
+		p.fail("not connected: a and b have no session %v after the last fade", after)
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 const (
 	maxFade = 6 * time.Second
 	maxGap  = 300 * time.Millisecond // between two fades of a spell
+	// connectWithin is how soon after the last spell the nodes must have a session.
+	connectWithin = 10 * time.Second
 	// recoverFor follows the last spell, and is long enough for a session that has silently broken to expire.
 	recoverFor = 45 * time.Second
 )
@@ -165,12 +167,13 @@ func (p *pair) play() int {
 		p.moveSpellTo(entered)
 	}
 	p.scheduleFades(p.spells[1])
-	p.runUntil(cmp.Or(p.closeAt, p.spells[1].until+recoverFor))
+	if p.closeAt == 0 {
+		p.checkConnected(connectWithin)
+		p.checkConnected(recoverFor)
+	}
+	p.runUntil(p.closeAt)
 	stopSending()
 	sending.Wait()
-	if p.closeAt == 0 {
-		p.checkRecovery(accounts[0], accounts[1])
-	}
 	p.closeAll(accounts)
 	receiving.Wait()
 	for _, from := range accounts {

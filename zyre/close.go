@@ -88,7 +88,7 @@ func (n *Node) Close(ctx context.Context) error {
 	given := ctx
 	ctx = cancelIfExpired(ctx)
 	first := !n.life.closeCalled.Swap(true)
-	isDrained := n.drainTopics(ctx)
+	isDrained := n.topics.drain(ctx)
 	isFlushed := n.close(ctx)
 	lost := errors.Join(n.unconfirmed(), n.unsent())
 	if first {
@@ -147,7 +147,7 @@ func (n *Node) close(ctx context.Context) bool {
 func (n *Node) unsent() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	names := n.mu.topics.abandoned
+	names := n.topics.abandoned
 	if len(names) == 0 {
 		return nil
 	}
@@ -226,9 +226,7 @@ func (n *Node) stop(immediate bool) {
 		close(n.life.stopping)
 		n.life.work.Go(n.reportDrained)
 		n.mu.waiters.room.Broadcast()
-		if abandon := n.mu.topics.abandon; abandon != nil {
-			abandon()
-		}
+		n.topics.abandon()
 	}
 	n.stopStreams(immediate)
 	_ = n.request(&node.StopNode{Now: immediate, Flush: true, Awaited: n.mu.recipients}) // fails if it is stopping already

@@ -151,8 +151,8 @@ func (n *Node) discovery(withFilters bool) hooks.Discovery {
 		}
 	}
 	d.Pending = slices.Concat(d.Pending, view.pendingStatics(now), n.pendingRemembered(now, view), n.pendingCallers(now, view))
-	if withFilters && n.mu.topics.pending != nil && n.mu.phase == phaseRunning {
-		d.Pending = append(d.Pending, n.mu.topics.pending(now)...)
+	if withFilters && n.mu.phase == phaseRunning {
+		d.Pending = append(d.Pending, n.topics.pending(now)...)
 	}
 	return d
 }

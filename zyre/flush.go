@@ -108,9 +108,7 @@ func (n *Node) startFlush() *flushCall {
 		return f
 	}
 	f.marks = n.mu.engine.Marks(f.since)
-	if n.mu.topics.startEpoch != nil {
-		f.epoch = n.mu.topics.startEpoch()
-	}
+	f.epoch = n.topics.startEpoch()
 	n.reviewFlush(f, nil)
 	return f
 }
@@ -148,7 +146,7 @@ func (n *Node) reviewFlush(f *flushCall, unconfirmed func(node.Link) int) {
 		}
 	}
 	f.marks = pending
-	if f.epoch > 0 && !n.mu.topics.holds(now, f) {
+	if f.epoch > 0 && !n.topics.holds(now, f) {
 		f.epoch = 0
 	}
 	if len(n.mu.fx.Sends)+len(n.mu.fx.Events) > 0 { // a PING, or the exit of a peer that has no room for one
@@ -175,7 +173,7 @@ func (n *Node) unconfirmedBytes(number node.Link) int {
 
 // noteExit records the loss, if any, that the end of a session has caused. The caller must hold mu.
 func (n *Node) noteExit(exit *Event) {
-	unsentEpoch := n.mu.topics.countLost(exit)
+	unsentEpoch := n.topics.addLost(exit)
 	if unsentEpoch != noEpoch || slices.Contains(n.mu.fx.Unconfirmed, exit.Peer) {
 		n.mu.flushes.noteLoss(exit.Peer, exit.Name, unsentEpoch)
 	}

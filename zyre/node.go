@@ -64,7 +64,7 @@ type Node struct {
 	dials        dialer
 	gossip       *gossipState              // nil without gossip
 	layers       atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place
-	topics       lazyTopics
+	topics       *topicDriver
 
 	// These synchronize themselves.
 	life     lifecycle
@@ -104,7 +104,6 @@ type Node struct {
 		waiters   waiters
 		observers observerList
 		reads     readTracker
-		topics    topicHooks
 		credit    creditors
 		blockers  blockers
 		flusher   flusher
@@ -169,9 +168,9 @@ func (n *Node) Join(group string) error {
 // Leave removes the node from group and notifies all peers. It has no effect if the
 // node is not a member. The error matches ErrInvalidGroup or ErrClosed.
 //
-// A node that uses topics cannot leave the group "@topics/#", on which its subscriptions depend.
+// Once topics are in use, a node cannot leave the group "@topics/#", on which subscriptions depend.
 func (n *Node) Leave(group string) error {
-	if group == naming.TopicGroup && n.topics.driver.Load() != nil {
+	if group == naming.TopicGroup && n.topics.isAttached.Load() {
 		return errtext.New("zyre: cannot leave "+group+", which topic subscriptions depend on: close the subscriptions instead", ErrInvalidGroup)
 	}
 	return n.changeGroup(&node.LeaveGroup{Group: group}, Leave, group)

@@ -28,7 +28,7 @@ import (
 // size. The others miss it, and this node logs a warning. After an error, the message was sent to
 // none. Publish does not wait for room in a subscription, which drops messages instead: see
 // [Node.Subscribe]. While the outgoing queue to a subscribing node is full, Publish applies
-// backpressure as [Node.Shout] does. [Node.Close] flushes the queues.
+// backpressure as [Node.Shout] does, so publish bulk data from its own goroutine. [Node.Close] flushes the queues.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge if the message exceeds this node's Limits.Message,
 // ErrClosed, roster.ErrDenied or ctx.Err(). It also matches ErrSlowPeer if ctx was done while a queue
@@ -58,6 +58,9 @@ func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
 // count includes this node. A message that is published afterwards reaches those subscriptions,
 // unless they are closed or their nodes exit first. A node with more filters than this one stores for
 // it is sent every message, and counts for every topic.
+//
+// A leaf asks its peers for their filters only when it first publishes, or calls WaitSubscribers. With a count
+// of 0 at startup, its first publication does not wait for peers that have become unreachable since.
 //
 // The error matches ErrInvalidTopic, ErrClosed or ctx.Err().
 func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) error {

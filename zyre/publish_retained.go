@@ -50,7 +50,7 @@ func (t *topicDriver) publishRetained(name string, payload []byte) error {
 	return err
 }
 
-// withdraw implements topicHooks.withdraw.
+// withdraw implements hooks.Node.Withdraw.
 func (t *topicDriver) withdraw(name string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

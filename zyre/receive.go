@@ -219,7 +219,7 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 		n.stepLocked(&n.mu.scratch.read)
 		n.mu.scratch.read = node.Read{}
 		n.mu.reads.reader = nil
-		if w.link.Dialled() || n.mu.topics.awaitsWindow {
+		if w.link.Dialled() || n.topics.awaitsWindow {
 			n.mu.waiters.room.Broadcast() // the peer may have granted credit, or answered a PING
 		}
 		if borrowed != nil {

@@ -105,7 +105,7 @@ func (n *Node) append(peer ID, frames [][]byte, isUpkeep bool) bool {
 		return false
 	}
 	n.mu.Lock()
-	if !n.mu.phase.active() || n.mu.topics.owesFilters {
+	if !n.mu.phase.active() || n.topics.owesFilters {
 		n.mu.Unlock()
 		return false
 	}

@@ -108,7 +108,7 @@ func (n *Node) Stats() Stats {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c := &n.mu.counts
-	topics := n.mu.topics.counts()
+	topics := n.topics.count()
 	resumed, retransmitted, lost := n.mu.engine.Totals()
 	return Stats{
 		Peers: c.peers, Connections: len(n.mu.links.byID),

@@ -2,7 +2,7 @@ package zyre
 
 import (
 	"bytes"
-	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -26,15 +26,6 @@ const minSharedRun = 16 << 10
 // filters what is held under the node's lock, so it has to be less than a whole queue.
 const holdDivisor = 4
 
-// lazyTopics creates the topic driver on first use.
-type lazyTopics struct {
-	mu     sync.Mutex // held while the driver is created
-	driver atomic.Pointer[topicDriver]
-	// drain is called by Close. It is a function value so that programs that use no topics do not link
-	// their code.
-	drain atomic.Pointer[func(context.Context) bool]
-}
-
 // topicDriver runs the engine of package topic.
 type topicDriver struct {
 	n      *Node
@@ -42,12 +33,18 @@ type topicDriver struct {
 	ownKey curve.Key
 	kick   chan struct{} // wakes the flusher
 
+	attachMu   sync.Mutex  // held while the driver is attached
+	isAttached atomic.Bool // it observes the node, and handles the messages of the protocol
+
 	// Memory that flush reuses. Guarded by Node.mu.
 	whispers  []topic.Whisper
 	results   []error
 	kindFrame []byte
 
 	// Guarded by Node.mu.
+	owesFilters      bool     // a peer has had no room for a change of this node's filters
+	awaitsWindow     bool     // retained values, or messages for an overdue member, wait until a peer has confirmed earlier ones
+	abandoned        []string // the subscribers that have missed publications since Close began
 	order            filterOrder
 	requests         map[ID]*filterRequest
 	checksRequestsAt mono.Time
@@ -70,54 +67,55 @@ type topicDriver struct {
 	isFlushing    bool                   // the goroutine of runFlusher exists
 }
 
-// topicDriver returns the node's driver, which it creates on first use.
+func newTopicDriver(n *Node, guard *access.Guard) *topicDriver {
+	return &topicDriver{
+		n:             n,
+		guard:         guard,
+		subscriptions: map[*Subscription]bool{},
+		requests:      map[ID]*filterRequest{},
+		ownKey:        guard.Self().Key,
+		kick:          make(chan struct{}, 1),
+		// A leaf that never publishes must not be woken by each change of a peer's filters.
+		engine: topic.Engine{HoldBytes: n.limits.QueueBytes / holdDivisor, WatchesEarly: !n.isLeaf},
+	}
+}
+
+// topicDriver returns the node's driver, which it attaches on first use. Until then, no message pays for topics.
 func (n *Node) topicDriver() (*topicDriver, error) {
 	if n.mu.Reentered() {
 		return nil, ErrInCallback
 	}
-	if t := n.topics.driver.Load(); t != nil {
+	t := n.topics
+	if t.isAttached.Load() {
 		return t, nil
 	}
-	n.topics.mu.Lock()
-	defer n.topics.mu.Unlock()
-	if t := n.topics.driver.Load(); t != nil {
+	t.attachMu.Lock()
+	defer t.attachMu.Unlock()
+	if t.isAttached.Load() {
 		return t, nil
 	}
-	t := &topicDriver{
-		n:             n,
-		guard:         n.auth.guardOrNil(),
-		subscriptions: map[*Subscription]bool{},
-		requests:      map[ID]*filterRequest{},
-		ownKey:        n.auth.guardOrNil().Self().Key,
-		kick:          make(chan struct{}, 1),
-		engine:        topic.Engine{HoldBytes: n.limits.QueueBytes / holdDivisor},
-	}
-	drain := t.drain
-	n.topics.drain.Store(&drain)
-	if n.life.closeCalled.Load() { // Close may have missed drain
+	if n.life.closeCalled.Load() {
 		return nil, ErrClosed
 	}
-	n.mu.Lock()
-	n.mu.topics = topicHooks{
-		overtakes: t.overtakes, addLost: t.addLost, count: t.count, withdraw: t.withdraw,
-		startEpoch: t.startEpoch, holds: t.holds, abandon: t.abandon, pending: t.pending, publish: t.publish,
-	}
-	n.mu.Unlock()
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
 	stop := n.Observe(Observer{Event: t.observe, Present: true})
 	if _, err := n.Handle(topic.Prefix, t.receive); err != nil {
 		stop()
 		return nil, err
 	}
-	n.topics.driver.Store(t)
+	t.isAttached.Store(true)
 	return t, nil
 }
 
-// drainTopics hands all published messages to the node, which is about to close. It reports false if ctx
-// ends first.
-func (n *Node) drainTopics(ctx context.Context) bool {
-	drain := n.topics.drain.Load()
-	return drain == nil || (*drain)(ctx)
+// noticeSubscriber attaches the driver when a peer joins the group of subscribers. The caller must hold mu.
+func (n *Node) noticeSubscriber(join *Event) {
+	if join.Group != naming.TopicGroup || n.isLeaf || n.topics.isAttached.Load() {
+		return
+	}
+	// An application that has joined the group without Subscribe implements the protocol itself.
+	if !slices.Contains(n.mu.engine.Groups(), naming.TopicGroup) {
+		n.life.work.Go(func() { _, _ = n.topicDriver() }) // Publish reports any error
+	}
 }
 
 // observe passes changes of the mesh to the engine. The caller holds Node.mu.
@@ -226,7 +224,16 @@ func (t *topicDriver) hasOneReader() bool {
 	return true
 }
 
-// count implements topicHooks.count.
+// topicCounts contains the counters of topics for Stats.
+type topicCounts struct {
+	published uint64 // calls of Publish and PublishRetained that returned nil
+	delivered uint64 // messages that subscriptions have returned to the application
+	dropped   uint64 // messages that full subscriptions have dropped
+	lost      uint64 // what addLost has added to the engine's Event.Lost
+	retained  int    // values that this node currently retains
+}
+
+// count returns the counters.
 func (t *topicDriver) count() topicCounts {
 	t.mu.Lock()
 	defer t.mu.Unlock()

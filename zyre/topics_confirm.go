@@ -29,14 +29,15 @@ type filterRequest struct {
 	isEchoed func(mono.Time, *node.Effects) bool
 }
 
-// startEpoch implements topicHooks.startEpoch.
+// startEpoch returns the epoch for a call of Flush.
 func (t *topicDriver) startEpoch() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.engine.StartEpoch()
 }
 
-// holds implements topicHooks.holds.
+// holds reports whether a subscriber's outbox has a publication that f waits for. If not, it has added the
+// subscribers that have stopped reading to f.losses. The caller must hold Node.mu.
 func (t *topicDriver) holds(now mono.Time, f *flushCall) (isHolding bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -109,7 +110,7 @@ func (t *topicDriver) pollAwaited(now mono.Time, poll func(mono.Time, topic.Back
 	}
 }
 
-// pending implements topicHooks.pending.
+// pending returns the members that owe their filters. The caller must hold Node.mu.
 func (t *topicDriver) pending(now mono.Time) (list []hooks.Pending) {
 	t.pollAwaited(now, func(now mono.Time, b topic.Backlog) {
 		t.confirmRequest(now, b)
@@ -144,7 +145,7 @@ func (t *topicDriver) noteSent(w *topic.Whisper) {
 	}
 }
 
-// abandon implements topicHooks.abandon.
+// abandon drops and counts what the outboxes contain. The caller must hold Node.mu.
 func (t *topicDriver) abandon() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -153,6 +154,6 @@ func (t *topicDriver) abandon() {
 	for _, b := range backlogs {
 		t.n.mu.flushes.noteLoss(b.Peer, b.Name, b.Epoch)
 		t.counts.lost += uint64(t.engine.Exited(b.Peer))
-		t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, b.Name)
+		t.abandoned = append(t.abandoned, b.Name)
 	}
 }

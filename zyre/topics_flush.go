@@ -147,14 +147,14 @@ func (t *topicDriver) flush() (result flushResult) {
 		t.logNotes()
 		t.progress.Broadcast()
 	}
-	n.mu.topics.awaitsWindow = t.engine.AwaitsWindow()
+	t.awaitsWindow = t.engine.AwaitsWindow()
 	t.mu.Unlock()
 	if len(n.mu.fx.Sends) > 0 { // a PING of Pace
 		n.perform()
 		n.mu.alarm.Set(now, n.mu.engine.Next())
 	}
 	n.reviewFlushes()
-	if n.mu.topics.awaitsWindow || result.isBlocked {
+	if t.awaitsWindow || result.isBlocked {
 		result.room = n.roomSignal(ErrSlowPeer)
 	}
 	return result
@@ -205,7 +205,7 @@ func (t *topicDriver) recordResults(now mono.Time) (result flushResult) {
 // whisperAll offers the node t.whispers, and stores its answers in t.results. The caller must hold Node.mu.
 func (t *topicDriver) whisperAll() {
 	t.results = t.results[:0]
-	t.n.mu.topics.owesFilters = false // the engine keeps these messages in order
+	t.owesFilters = false // the engine keeps these messages in order
 	var err error
 	for i := range t.whispers {
 		// A smaller message must not overtake one for which the peer had no room.
@@ -226,6 +226,7 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 		Content:      n.content([][]byte{t.kindFrame, w.Body}),
 		DelaysOthers: w.DelaysOthers,
 		Batch:        w.Messages,
+		IsUpkeep:     w.Messages == 0, // filters end with the session, so Close need not deliver them
 	}
 	defer n.release()
 	err := n.request(&n.mu.scratch.whisper)

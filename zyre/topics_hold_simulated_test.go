@@ -24,6 +24,15 @@ var smallHold = zyre.Config{Discard: true, Limits: zyre.Limits{QueueBytes: 4 << 
 // muteMember is a member of the topic group that never sends its filters.
 var muteMember = zyre.Config{Discard: true, Groups: []string{naming.TopicGroup}}
 
+// withLeafPublisher simulates a subscriber, and a publisher that asks for filters only when it first publishes.
+func withLeafPublisher(t *testing.T, cfg zyre.Config, test func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost)) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		leaf := cfg
+		leaf.Leaf = true
+		test(t, lan, addTopicHost(lan, "pub", leaf), addTopicHost(lan, "sub", cfg))
+	})
+}
+
 // countReceived counts the bytes of the messages that h receives from now on.
 func (h *topicHost) countReceived() *atomic.Int64 {
 	bytes := new(atomic.Int64)
@@ -43,12 +52,14 @@ func (h *topicHost) publishBulk(t *testing.T, topic string, count int) time.Dura
 	return time.Since(start)
 }
 
-// A node asks for filters at its first publication, so an outage at that time delays the answer.
+// A leaf asks for filters at its first publication, so an outage at that time delays the answer.
 func TestFirstPublicationsSurviveAnOutage(t *testing.T) {
 	for seed := range uint64(16) {
 		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 			random := rand.New(rand.NewPCG(seed, 0))
-			pub, sub := addTopicHost(lan, "pub", smallHold), addTopicHost(lan, "sub", smallHold)
+			cfg := smallHold
+			cfg.Leaf = seed&4 == 0 // a leaf cannot reach a node behind a firewall
+			pub, sub := addTopicHost(lan, "pub", cfg), addTopicHost(lan, "sub", smallHold)
 			if seed&4 != 0 { // The next session uses a reverse connection.
 				sub.host.Stop()
 				sub.host.BlockIncoming(true)
@@ -127,7 +138,7 @@ func (h history) compare(t *testing.T, received []zyre.Publication) {
 }
 
 func TestALateAnswerSparesBystandersTheTraffic(t *testing.T) {
-	withTopicHosts(t, zyre.Config{Discard: true}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+	withLeafPublisher(t, zyre.Config{Discard: true}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		sub.subscribe(t, "other")
 		outsider := addTopicHost(lan, "outsider", zyre.Config{Discard: true})
 		toSub, toOutsider := sub.countReceived(), outsider.countReceived()
@@ -144,7 +155,7 @@ func TestALateAnswerSparesBystandersTheTraffic(t *testing.T) {
 }
 
 func TestAMemberThatNeverAnswers(t *testing.T) {
-	withTopicHosts(t, smallHold, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+	withLeafPublisher(t, smallHold, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		toMute := addTopicHost(lan, "mute", muteMember).countReceived()
 		s := sub.subscribe(t, "a")
 		if took := pub.publishBulk(t, "a", 100); took < 5*time.Second || took > 6*time.Second {
@@ -160,17 +171,18 @@ func TestAMemberThatNeverAnswers(t *testing.T) {
 			t.Errorf("Close returns %v after %v", err, time.Since(start))
 		}
 
-		sub.publish(t, "a", "1")
+		second := addTopicHost(lan, "second", zyre.Config{Leaf: true})
+		second.publish(t, "a", "1")
 		canceled, cancel := context.WithCancel(t.Context())
 		cancel()
-		if err := sub.Close(canceled); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(err.Error(), "mute") {
+		if err := second.Close(canceled); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(err.Error(), "mute") {
 			t.Errorf("Close returns %v", err)
 		}
 	})
 }
 
 func TestAMemberThatVanishesBeforeItAnswersIsDisconnected(t *testing.T) {
-	withTopicHosts(t, smallHold, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+	withLeafPublisher(t, smallHold, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		gone := addTopicHost(lan, "gone", smallHold)
 		gone.subscribe(t, "a")
 		s := sub.subscribe(t, "a")

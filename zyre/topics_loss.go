@@ -61,8 +61,9 @@ func (s *Subscription) reportGap(g *gap) bool {
 	return true
 }
 
-// addLost implements topicHooks.addLost. It removes the peer at once, so that no message is queued for it
-// without being counted.
+// addLost adds the published messages that a peer may have missed to its Exit event, and returns the epoch of the
+// oldest one that was never sent, or noEpoch. It removes the peer at once, so that no message is queued for it
+// without being counted. The caller must hold Node.mu.
 func (t *topicDriver) addLost(exit *Event) (unsentEpoch uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -81,7 +82,7 @@ func (t *topicDriver) addLost(exit *Event) (unsentEpoch uint64) {
 		t.n.mu.recipients.Published(exit.Peer) // none of its messages may have left the outbox
 	}
 	if t.isClosed && t.n.mu.phase == phaseRunning {
-		t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, exit.Name)
+		t.abandoned = append(t.abandoned, exit.Name)
 	}
 	return unsentEpoch
 }

@@ -28,10 +28,11 @@ func (t *topicDriver) noteOwedFilters() {
 	}
 	o.owed = owed
 	o.delaysShout = slices.DeleteFunc(o.delaysShout, isServed)
-	t.n.mu.topics.owesFilters = len(owed) > 0
+	t.owesFilters = len(owed) > 0
 }
 
-// overtakes implements topicHooks.overtakes. TryShout and ShoutLatest cannot wait, so they may overtake.
+// overtakes reports whether c has to wait until a peer has been sent this node's filters. TryShout and ShoutLatest
+// cannot wait, so they may overtake.
 func (t *topicDriver) overtakes(c node.Command) (mustWait bool) {
 	o := &t.order
 	switch c := c.(type) {

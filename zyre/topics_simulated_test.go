@@ -105,7 +105,7 @@ func wantMessages(t *testing.T, s *zyre.Subscription, want string) {
 }
 
 func TestOnlyMatchingNodesGetAMessageOnce(t *testing.T) {
-	withTopicHosts(t, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+	withLeafPublisher(t, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		other := addTopicHost(lan, "other", zyre.Config{})
 		plain := addTopicHost(lan, "plain", zyre.Config{})
 		all, kitchen, own := sub.subscribe(t, "home/#"), sub.subscribe(t, "+/kitchen"), pub.subscribe(t, "home/hall")

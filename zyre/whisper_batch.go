@@ -42,7 +42,7 @@ func (n *Node) series(peer ID, messages [][][]byte, isUpkeep bool) int {
 		return 0
 	}
 	n.mu.Lock()
-	if !n.mu.phase.active() || n.mu.topics.owesFilters {
+	if !n.mu.phase.active() || n.topics.owesFilters {
 		n.mu.Unlock()
 		return 0
 	}

@@ -78,7 +78,7 @@ type Node struct {
 	// that already have the value.
 	Withdraw func(topic string)
 	// ShoutTo, ShoutLatestTo and PublishTo are like the methods of the node, but reach only the selected
-	// receivers. PublishTo requires that the node has used topics before, so that other programs do not link them.
+	// receivers. PublishTo requires that the node has used topics before.
 	ShoutTo       func(ctx context.Context, to Selection, group string, frames ...[]byte) error
 	ShoutLatestTo func(to Selection, group, key string, frames ...[]byte) error
 	PublishTo     func(ctx context.Context, to Selection, topic string, payload []byte) error

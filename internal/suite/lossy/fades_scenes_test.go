@@ -41,11 +41,13 @@ func saturating(p *pair) {
 	p.traffic[i] = traffic{kinds: kinds, size: 16 << 10, pace: 30 * time.Millisecond, flushes: pick(p.rng, 0, 0.02)}
 }
 
-// firstPublications makes a or b publish for the first time during a spell: 2 MiB at once, before it knows the
-// filters of the other one.
+// firstPublications makes a or b publish for the first time during a spell: 2 MiB at once. If that is a, it is a
+// leaf, which has not asked for the filters of b yet.
 func firstPublications(p *pair) {
 	from := p.during(p.spells[1])
-	p.traffic[p.rng.IntN(2)] = traffic{kinds: []kind{publication}, size: 64 << 10, pace: time.Millisecond, from: from, limit: 32, flushes: 0.05}
+	i := p.rng.IntN(2)
+	p.a.cfg.Leaf = i == 0
+	p.traffic[i] = traffic{kinds: []kind{publication}, size: 64 << 10, pace: time.Millisecond, from: from, limit: 32, flushes: 0.05}
 }
 
 // lateEnter lets a hear beacons while its own packets are lost. The next spell begins with the first ENTER, before

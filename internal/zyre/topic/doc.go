@@ -1,8 +1,8 @@
 // Package topic is the pure engine behind Node.Publish and Node.Subscribe. The protocol is in
 // docs/protocols/topics.md.
 //
-// A node with subscriptions joins naming.TopicGroup. A node that publishes asks each member for its
-// filters, once, and is then notified of every change. It keeps the filters of all peers in one
+// A node with subscriptions joins naming.TopicGroup. Other nodes ask each member for its
+// filters, once, and are then notified of every change. A node keeps the filters of all peers in one
 // tree, and appends each message to the outbox of every peer that has a match. The driver whispers
 // the outboxes, so messages that are published in quick succession share a whisper.
 //

@@ -22,6 +22,9 @@ type Subscriber = any
 type Engine struct {
 	// HoldBytes is shared by the outboxes of the members that have not sent their filters.
 	HoldBytes int
+	// WatchesEarly makes the engine ask each member for its filters when it joins, so that a first publication does
+	// not depend on the members that are unreachable by then. Otherwise, the first call of Route starts that.
+	WatchesEarly bool
 
 	local    Tree // its values are of type *localFilter
 	filters  map[string]*localFilter
@@ -45,7 +48,7 @@ type Engine struct {
 	peers       []*peer // members of the group, and peers that watch this node; sorted by ID
 	awaited     []*peer // members that have been asked for their filters, and have not answered
 	unsent      []*peer // peers that may have something to send
-	isPublisher bool    // this node watches the members of the group
+	isPublisher bool    // Route has been called
 	isClosing   bool
 	epoch       uint64 // see epoch.go
 	spare       buffers
@@ -137,7 +140,7 @@ func (e *Engine) Receive(from zre.ID, frames [][]byte, deliver func(*Route, Run)
 		e.watched(from, string(body) == watchNumbered)
 	case Filters:
 		// Filters count only if this node has asked for them.
-		if i, found := e.findPeer(from); found && e.peers[i].isMember() && e.isPublisher {
+		if i, found := e.findPeer(from); found && e.peers[i].isMember() && e.watchesMembers() {
 			e.filtersChanged(e.peers[i], body)
 		}
 	default:

@@ -35,9 +35,9 @@ func (e *Engine) Backlogs(f func(Backlog)) {
 	}
 }
 
-// Awaited returns the backlogs of the members that have not sent their filters, even if they are empty.
+// Awaited returns the backlogs of the members whose filters this node needs and lacks, even if they are empty.
 func (e *Engine) Awaited() (list []Backlog) {
-	for _, p := range e.awaited {
+	for _, p := range e.neededAnswers() {
 		list = append(list, p.backlog())
 	}
 	return list

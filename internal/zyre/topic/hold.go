@@ -38,6 +38,14 @@ func (e *Engine) watch(p *peer) {
 	e.routes.clear()
 }
 
+// neededAnswers returns the awaited members whose filters this node needs. It needs none until it publishes.
+func (e *Engine) neededAnswers() []*peer {
+	if !e.isPublisher {
+		return nil
+	}
+	return e.awaited
+}
+
 // isHeld reports whether nothing may be sent from the outbox of p yet.
 func (p *peer) isHeld() bool { return p.isAwaited && !p.isOverdue }
 
@@ -61,7 +69,7 @@ func (p *peer) awaitsLink() bool { return p.isOverdue && !p.outbox.isEmpty() }
 
 // endHolds starts to send to the members whose answer has become overdue, and reports whether there are any.
 func (e *Engine) endHolds(now mono.Time) (hasEnded bool) {
-	for _, p := range e.awaited {
+	for _, p := range e.neededAnswers() {
 		if !p.isOverdue && now >= p.dueAt {
 			p.isOverdue = true
 			e.note(p.id, noteOverdue, fmt.Sprintf("%q has not answered for %v", p.name, answerTimeout))

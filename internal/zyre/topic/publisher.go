@@ -28,17 +28,21 @@ func (e *Engine) Joined(id zre.ID, m Member) {
 	p.name = m.Name
 	p.maxMessage = m.MaxMessage
 	p.knowsLabels = m.KnowsLabels
-	if e.isPublisher {
+	if e.watchesMembers() {
 		e.watch(p)
 	}
 }
 
-// becomePublisher starts to watch the members. Nodes that only subscribe never store the filters of
-// others.
+func (e *Engine) watchesMembers() bool { return e.WatchesEarly || e.isPublisher }
+
+// becomePublisher starts to wait for the filters of the members, and asks for them unless that has been done.
 func (e *Engine) becomePublisher() {
 	e.isPublisher = true
 	for _, p := range e.peers {
-		if p.isMember() {
+		switch {
+		case p.isAwaited:
+			e.markUnsent(p) // so that the driver learns of its deadline
+		case p.isMember() && !e.WatchesEarly:
 			e.watch(p)
 		}
 	}
@@ -114,7 +118,7 @@ func (e *Engine) spareFor(p *peer) *buffers {
 // Next returns when Tick has to be called.
 func (e *Engine) Next() mono.Time {
 	next := mono.Never
-	for _, p := range e.awaited {
+	for _, p := range e.neededAnswers() {
 		if !p.isOverdue {
 			next = next.Min(p.dueAt)
 		}

@@ -23,6 +23,7 @@ import (
 //	nodes TOPIC                       the number of nodes that subscribe
 //	join PEER [MAXMESSAGE], exit PEER a peer whose name begins with "py" runs another implementation
 //	hold BYTES                        Engine.HoldBytes
+//	early                             sets Engine.WatchesEarly
 //	from PEER KIND "BODY"             a whisper; "_" in KIND stands for a space
 //	block PEER, unblock PEER          the node's queue for the peer is full, or has room again
 //	at TIME, undelivered
@@ -64,6 +65,8 @@ func (s *script) run(line *enginetest.Line) {
 		s.windows[name] = line.Number()
 	case "hold":
 		e.HoldBytes = line.Number()
+	case "early":
+		e.WatchesEarly = true
 	case "close":
 		e.Close()
 	case "unsubscribe":

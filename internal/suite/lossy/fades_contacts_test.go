@@ -2,6 +2,7 @@ package lossy
 
 import (
 	"bytes"
+	"cmp"
 	"net"
 	"slices"
 	"time"
@@ -14,8 +15,8 @@ import (
 // it until all nodes are closed.
 type contacts struct {
 	mesh       *mesh
-	ready      map[net.Conn]bool // the connections that have delivered a READY command
-	relayed    map[net.Conn]bool // the connections between a relay and a or b that carry data for the other one
+	ready      map[net.Conn]bool     // the connections that have delivered a READY command
+	farEnd     map[net.Conn]*station // for the hops of relayed connections, the station behind the relay
 	deliveries map[lane][]time.Duration
 }
 
@@ -27,7 +28,7 @@ type lane struct {
 }
 
 func watchContacts(m *mesh) *contacts {
-	c := &contacts{mesh: m, ready: map[net.Conn]bool{}, relayed: map[net.Conn]bool{}, deliveries: map[lane][]time.Duration{}}
+	c := &contacts{mesh: m, ready: map[net.Conn]bool{}, farEnd: map[net.Conn]*station{}, deliveries: map[lane][]time.Duration{}}
 	m.net.Watch(c.record)
 	return c
 }
@@ -35,7 +36,7 @@ func watchContacts(m *mesh) *contacts {
 func (c *contacts) record(d memnet.Delivery) {
 	from, to := c.stationOf(d.From), c.stationOf(d.To)
 	if !c.ready[d.Conn] {
-		c.relayed[d.Conn] = c.relayed[d.Conn] || hasRelayPreamble(d.Data, from)
+		c.farEnd[d.Conn] = cmp.Or(c.farEnd[d.Conn], c.relayedPeer(d.Data, from))
 		c.ready[d.Conn] = bytes.Contains(d.Data, []byte("\x05READY"))
 	}
 	if !c.ready[d.Conn] || len(d.Data) == 0 {
@@ -44,11 +45,9 @@ func (c *contacts) record(d memnet.Delivery) {
 	a, b := c.mesh.stations[0], c.mesh.stations[1]
 	for _, l := range []lane{{from, to, outgoing}, {to, from, incoming}} {
 		switch {
-		case !c.relayed[d.Conn]:
-		case l.station == a:
-			l.peer = b
-		case l.station == b:
-			l.peer = a
+		case c.farEnd[d.Conn] == nil:
+		case l.station == a, l.station == b:
+			l.peer = c.farEnd[d.Conn] // it may be another relay
 		default:
 			continue
 		}
@@ -60,12 +59,19 @@ func (c *contacts) stationOf(h *memnet.Host) *station {
 	return c.mesh.stations[slices.IndexFunc(c.mesh.stations, func(s *station) bool { return s.host == h })]
 }
 
-// hasRelayPreamble reports whether data contains a preamble of the kind "relay" or "relayed": see
-// docs/protocols/paths.md.
-func hasRelayPreamble(data []byte, from *station) bool {
-	id := from.id.Load()
-	hasKind := func(kind byte) bool { return bytes.Contains(data, append([]byte{0xFE, kind}, id[:]...)) }
-	return hasKind(4) || hasKind(5)
+// relayedPeer returns the target of a preamble of the kind "relay" in data, the origin of one of the kind "relayed",
+// or nil: see docs/protocols/paths.md.
+func (c *contacts) relayedPeer(data []byte, from *station) *station {
+	for _, peer := range c.mesh.stations {
+		id := peer.id.Load()
+		hasKind := func(kind byte) bool {
+			return bytes.Contains(data, slices.Concat([]byte{0xFE, kind}, from.id.Load()[:], id[:]))
+		}
+		if id != nil && (hasKind(4) || hasKind(5)) {
+			return peer
+		}
+	}
+	return nil
 }
 
 // longestSilence returns the longest time between from and until in which the network has delivered nothing

@@ -235,8 +235,8 @@ func TestLateTopicFiltersAreAwaited(t *testing.T) {
 			check.Must(meshtest.AddHost(lan, "ann").Mesh.Node().Subscribe("news"))
 			bob := meshtest.AddHost(lan, "bob")
 			check.Must(bob.Mesh.Node().Subscribe("news"))
-			node := meshtest.AddHost(lan, "command").Mesh.Node()
-			time.Sleep(time.Second)
+			node := meshtest.AddHostWith(lan, "command", zyre.Config{Leaf: true}).Mesh.Node() // it asks for filters late
+			time.Sleep(3 * time.Second)
 			lan.Partition(bob.Host)
 			defer time.AfterFunc(outage, lan.Heal).Stop()
 			w := Wait{Node: node, Time: time.Minute, Scope: waitrule.All, Audience: Subscribers, IsHere: func() bool { return HasSubscriber(node, "news") }}

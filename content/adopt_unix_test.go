@@ -124,7 +124,7 @@ func TestAnAdoptionObeysTheRulesForNamesAndLinks(t *testing.T) {
 	hosttest.Chmod(t, l.path("tree"), 0o700)
 	l.restart("tree")
 	tree := l.handOver(l.ann)
-	l.match(tree, "../beside/x=beside/x out/x=beside/x in/c=d/c .senders=tree/.senders out->../beside a=other d=d", false, "-------")
+	l.match(tree, "../beside/x=beside/x out/x=beside/x in/c=d/c .senders=tree/.senders out->../beside a=other d=d", false, "----+--")
 	l.match(tree, "in->d d/c=d/c", false, "++")
 	check.Equal(t, "the directory with the user's files", hosttest.Mode(l.path("tree")), "drwx------")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
 // With hooks.ContentOptions.Archive, an inbox accepts hidden names and symbolic links. They could add a git hook
@@ -24,8 +25,8 @@ var (
 	errNotInTree   = fmt.Errorf("%w: hidden names and links must be inside a directory that is not hidden", engine.ErrName)
 	errForeignTree = fmt.Errorf("%w: hidden names and links are refused in a directory that this sender has not created: "+
 		"publish with --as under a new name, or hand that directory to a mirror with zyre receive --adopt", engine.ErrName)
-	errLinkLeaves = fmt.Errorf("%w: the link is refused, because it may point outside its top directory", engine.ErrName)
-	errLinkDenied = fmt.Errorf("%w: the link is refused, because this sender may not publish its target", engine.ErrName)
+	errLinkDenied = fmt.Errorf("%w: the link is refused, because this sender may not publish its target; "+
+		"one outside the top directory needs the rule publish *", engine.ErrName)
 )
 
 // errNewOwner is not final: limitModes knows that owner in the next attempt.
@@ -123,18 +124,11 @@ func (r *rights) checkLink(name, target string) error {
 	if err := r.checkTree(name); err != nil {
 		return err
 	}
-	top, _ := topOf(name) // checkTree has checked it
-	to, isInside := treeentry.Resolve(top, name, target)
-	_, published := splitPath(to)
-	switch {
-	case !isInside:
-		return errLinkLeaves
-	case treeentry.IsState(published):
-		return errOwnState
-	case !r.c.guard.Policy().AllowsLinkTo(r.key, published):
+	_, published := splitPath(name)
+	if !treeentry.MayLink(published, target, func(name string) bool { return r.c.guard.Policy().Allows(r.key, access.Publish, name) }) {
 		return errLinkDenied
 	}
-	return engine.CheckName(to)
+	return nil
 }
 
 // permission returns the function that checks whether the sender may still store a complete entry.

@@ -32,13 +32,12 @@ func (s *station) publishLink(name, target string) {
 }
 
 func TestAReceiverChecksEachLink(t *testing.T) {
-	m, r := newRoster(t, "gateway publish app/public/*\ngateway publish top")
+	m, r := newRoster(t, "gateway publish app/public/*\ngateway publish top\ngateway publish */*x\n"+meshtest.Owner+" publish *")
 	owner := m.member(r.Config(meshtest.Owner), archiving(""))
 	gw := m.member(r.Config("gw"), archiving(""))
 	hosttest.WriteFile(t, owner.path("app/private"), "mine")
 	for target, reason := range map[string]string{
 		"/etc": "outside", "../../other": "outside", "self/../private": "outside", "../private": "its target", "..": "its target",
-		".SENDERS": "state of an inbox", "a\nb": "control character",
 	} {
 		gw.publishLink("app/public/link", target)
 		owner.wantRefusal("app/public/link", reason)
@@ -46,6 +45,8 @@ func TestAReceiverChecksEachLink(t *testing.T) {
 	}
 	gw.publishLink("top", "app")
 	owner.wantRefusal("top", "inside a directory")
+	owner.publishLink("system/etc", "/etc")
+	gw.until(content.Delivered, "system/etc")
 	gw.publishLink("app/public/self", ".")
 	owner.until(content.Delivered, "app/public/self")
 	check.Equal(t, "the tree", hosttest.Tree(t, owner.path("app")), "private=mine public/self->.")

@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/sendgate"
-	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -198,9 +197,6 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 	}
 	if in.isFree(v.Path(f)) {
 		return false, in.Moved()
-	}
-	if treeentry.IsLink(want) && !v.c.isArchive() {
-		return in.hasLocalLink(ctx, v.Path(f), want), nil
 	}
 	if has, err := in.confirm(ctx, v.Path(f), want); has || err != nil {
 		return has, err

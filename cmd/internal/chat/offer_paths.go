@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 var errTooManyFiles = fmt.Errorf("there are more than %d files: send fewer at a time, or put them in an archive", talk.MaxBatch)
@@ -75,6 +77,9 @@ func (s *selection) title() string {
 func (s *selection) addPath(path string) error {
 	abs, err := filepath.Abs(path) // gives "." a name
 	if err != nil {
+		return err
+	}
+	if err := cmp.Or(fileguard.CheckPath(path), fileguard.CheckPath(abs)); err != nil {
 		return err
 	}
 	top := filepath.Base(abs)

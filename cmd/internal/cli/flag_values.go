@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // ParsedVar adds a string flag that passes its text to parse, beginning with the default, which must be valid. An error
@@ -93,22 +94,30 @@ func (v *namesValue) Set(text string) error {
 }
 
 // PathVar is like fs.StringVar for a path. It expands ~ to the home directory, because shells do not expand it
-// in --flag=~/path.
+// in --flag=~/path, and applies fileguard.CheckPath.
 func PathVar(fs *pflag.FlagSet, to *string, name, usage string) {
 	fs.Var((*pathValue)(to), name, usage)
 }
 
 type pathValue string
 
-func (p *pathValue) Set(text string) error { *p = pathValue(console.ExpandHome(text)); return nil }
-func (p *pathValue) Type() string          { return "string" }
-func (p *pathValue) String() string        { return string(*p) }
+func (p *pathValue) Set(text string) error {
+	*p = pathValue(console.ExpandHome(text))
+	return fileguard.CheckPath(string(*p))
+}
 
-// Paths is like Wants for path arguments. It expands ~, because Windows shells leave that to programs.
+func (p *pathValue) Type() string   { return "string" }
+func (p *pathValue) String() string { return string(*p) }
+
+// Paths is like Wants for path arguments. It expands ~, because Windows shells leave that to programs,
+// and applies fileguard.CheckPath.
 func Paths(least, most int, form string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		for i := range args {
 			args[i] = console.ExpandHome(args[i])
+			if err := fileguard.CheckPath(args[i]); err != nil {
+				return err
+			}
 		}
 		return Wants(least, most, form)(cmd, args)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
@@ -66,7 +67,7 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 		if tree.Withholds(path) {
 			return secrets.ErrWithheld
 		}
-		return nil
+		return fileguard.CheckPath(path)
 	}
 	cfg.OnSkipped = transfer.ReportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
 	for i, link := range cfg.Links {
@@ -77,6 +78,9 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 
 // inbox opens a destination directory, creating it if necessary.
 func (f *storeSet) inbox(dir string) (*clientInbox, error) {
+	if err := fileguard.CheckPath(dir); err != nil {
+		return nil, err
+	}
 	if err := disk.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}

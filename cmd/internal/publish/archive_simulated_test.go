@@ -34,16 +34,16 @@ func TestAWholeTreeArrives(t *testing.T) {
 		s.link("state", ".senders")
 		publish += " --archive --follow-links --exclude build"
 		nas := s.start("nas", "receive DIR --archive")
-		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster", "lead outside")
-		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f sub/up->../.git x.ln=f")
+		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "3 left out (roster", "lead outside")
+		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f state->.senders sub/up->../.git x.ln=f")
 
 		s.link("f~", "f")
 		s.link("parent", "..")
 		check.NoError(t, os.Chtimes(filepath.Join(s.source, "f"), time.Time{}, time.Unix(1e6, 0)))
 		second := s.start("second", publish)
-		second.wantExit(t, 1, "could not send 1 link", "run/f~ link")
+		second.wantExit(t, 0, "run/f~ link")
 		second.wantText(t, "run/f 1", false)
-		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~->f sub/up->../.git x.ln=f")
+		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~->f parent->.. state->.senders sub/up->../.git x.ln=f")
 		check.Equal(t, "the new time", check.Must(os.Stat(filepath.Join(*nas.dir.Load(), "run/f"))).ModTime().Unix(), 1e6)
 	})
 }
@@ -60,10 +60,10 @@ func TestAPlainReceiverGetsTheOrdinaryFiles(t *testing.T) {
 	})
 }
 
-func TestOnlyLinksInsideTheirOwnArgumentAreKept(t *testing.T) {
+func TestALinkStaysInsideOnlyItsOwnArgument(t *testing.T) {
 	links := keptLinks{trees: []string{"a", "b/c"}}
-	for target, isKept := range map[string]bool{"f": true, "../f": false, "../../a/f": false, "a\nb": false} {
-		check.Equal(t, target, links.keeps("b/c/link", target), isKept)
+	for target, isInside := range map[string]bool{"f": true, "../f": false, "../../a/f": false} {
+		check.Equal(t, target, links.staysInside("b/c/link", target), isInside)
 	}
 }
 

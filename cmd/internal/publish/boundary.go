@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
@@ -36,13 +37,14 @@ type boundary struct {
 type argument struct {
 	*boundary
 	path    string
+	info    fs.FileInfo         // when it was listed; nil if that failed
 	exclude transfer.Exclusions // nil for a file
 }
 
 // add adds an argument. If that is a link, it stands for its target.
-func (b *boundary) add(path string, isDir bool) *argument {
-	a := &argument{boundary: b, path: path}
-	if isDir {
+func (b *boundary) add(path string, info fs.FileInfo) *argument {
+	a := &argument{boundary: b, path: path, info: info}
+	if info != nil && info.IsDir() {
 		a.exclude = b.Exclude.Below(path)
 	}
 	b.arguments[disk.ResolveExisting(path)] = a
@@ -65,7 +67,10 @@ func (a *argument) skips(rel string, isDir bool) (why reason, isSkipped bool) {
 
 // check returns nil if the file or directory to which a path in this argument leads may be sent. info describes that.
 func (a *argument) check(at string, info fs.FileInfo) error {
-	target, err := disk.RealPath(at)
+	target, err := fileguard.RealPath(at)
+	if err == nil {
+		_, err = os.Lstat(target)
+	}
 	if err != nil {
 		return err
 	}
@@ -91,6 +96,8 @@ func (a *argument) check(at string, info fs.FileInfo) error {
 		return errOutside
 	case a.Exclude.MatchPath(target, info.IsDir(), own), a.Exclude.MatchPath(firstHop(at), info.IsDir(), a.path):
 		return errLeftOut
+	case !isBelow(target, ".", info):
+		return errSwapped
 	}
 	return nil
 }
@@ -132,7 +139,7 @@ func (a *argument) checkBelow(top, target string, info fs.FileInfo) error {
 // lookup cannot be led outside by a link that changes meanwhile.
 func isBelow(top, rel string, info fs.FileInfo) bool {
 	if rel == "." {
-		now, err := os.Stat(top)
+		now, err := os.Lstat(top)
 		return err == nil && os.SameFile(now, info)
 	}
 	root, err := os.OpenRoot(top)
@@ -150,10 +157,15 @@ type admissions struct {
 	files sync.Map // a publishedFile for each name
 }
 
+func (a *admissions) get(name string) (f publishedFile, isListed bool) {
+	value, _ := a.files.Load(name)
+	f, isListed = value.(publishedFile)
+	return f, isListed
+}
+
 // admit implements hooks.ContentOptions.Admit.
 func (a *admissions) admit(name, path string, info fs.FileInfo) error {
-	value, _ := a.files.Load(name)
-	f, isListed := value.(publishedFile)
+	f, isListed := a.get(name)
 	switch {
 	case !isListed: // It has just been retracted.
 		return errLeftOut
@@ -161,7 +173,7 @@ func (a *admissions) admit(name, path string, info fs.FileInfo) error {
 		return nil // The listing has checked this version.
 	}
 	err := f.from.check(path, info)
-	if !f.inDir && errors.Is(err, fs.ErrNotExist) && isBelow(path, ".", info) {
+	if !f.inDir && errors.Is(err, fs.ErrNotExist) && os.SameFile(f.from.info, info) {
 		return nil // The argument is an open file without a name, as /dev/stdin can be.
 	}
 	return err

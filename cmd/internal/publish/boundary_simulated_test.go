@@ -32,17 +32,17 @@ func TestWhereALinkMayLead(t *testing.T) {
 		"../back":               {sent, sent, sent, sent},
 		"../other/f":            {sent, sent, sent, sent},
 		"../named":              {sent, sent, sent, sent},
-		"../key":                {outsideLink, sent, outsideLink, sent},
+		"../key":                {outsideLink, sent, kept, sent},
 		".door/key":             {outsideLink, sent, kept, kept},
-		".door/../key":          {outsideLink, sent, outsideLink, sent},
-		"../keys":               {outsideLink, dirLink, unsentLink, unsentLink},
-		"../nothing":            {brokenLink, brokenLink, unsentLink, unsentLink},
+		".door/../key":          {outsideLink, sent, kept, sent},
+		"../keys":               {dirLink, dirLink, kept, kept},
+		"../nothing":            {brokenLink, brokenLink, kept, kept},
 		".env":                  {leftOutTarget, leftOutTarget, kept, kept},
 		"f~":                    {leftOutTarget, leftOutTarget, kept, kept},
 		"../site/.git/config":   {leftOutTarget, leftOutTarget, sent, sent},
-		"../site/build/f":       {leftOutTarget, leftOutTarget, leftOutTarget, leftOutTarget},
-		"../keys/key":           {outsideLink, sent, outsideLink, sent},
-		"../site/window.secret": {secretInDir, secretInDir, secretInDir, secretInDir},
+		"../site/build/f":       {leftOutTarget, leftOutTarget, kept, kept},
+		"../keys/key":           {outsideLink, sent, kept, sent},
+		"../site/window.secret": {secretInDir, secretInDir, kept, kept},
 	} {
 		hosttest.Symlink(t, target, filepath.Join(dir, "site/link"))
 		for i, want := range want {
@@ -69,41 +69,47 @@ func TestWhereALinkMayLead(t *testing.T) {
 	}
 }
 
-func TestALinkThatLeadsOutsideFailsUnlessTheReceiverHasIt(t *testing.T) {
+func TestALinkThatLeadsOutside(t *testing.T) {
 	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
 		s.write("f", "x")
 		s.write("../key", "private")
+		s.link("root", "/")
 		s.link("link", "../key")
 		nas := s.start("nas", "receive DIR --archive")
 		s.start("plain", publish).wantExit(t, 1, "1 left out (link that leads outside", "run/link\n", "--follow-links")
+		s.start("excluding", publish+" --exclude link").wantExit(t, 0, "1 left out (link to a directory")
 		nas.wantTree(t, "f=x")
-		s.start("excluding", publish+" --exclude link").wantExit(t, 0)
-
-		copied := filepath.Join(*nas.dir.Load(), "run/link")
-		hosttest.Symlink(t, "../other", copied)
-		s.start("differing", publish+" --mirror").wantExit(t, 1, "could not send 1 link")
-		hosttest.Symlink(t, "../key", copied)
-		s.start("equal", publish).wantExit(t, 0, "run/link\n")
-		s.start("mirroring", publish+" --mirror").wantExit(t, 0)
-		nas.wantTree(t, "f=x link->../key")
-
-		check.NoError(t, os.Remove(copied))
-		s.start("following", publish+" --follow-links").wantExit(t, 0)
-		nas.wantTree(t, "f=x link=private")
+		s.start("archiving", publish+" --archive").wantExit(t, 0)
+		nas.wantTree(t, "f=x link->../key root->/")
+		s.start("following", publish+" --archive --follow-links").wantExit(t, 0)
+		nas.wantTree(t, "f=x link=private root->/")
 	})
 }
 
-func TestEveryReceiverMustHaveASkippedLink(t *testing.T) {
+func TestAReceivedLinkIsPassedOnWithoutItsTarget(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.write("f", "x")
-		s.link("link", "/")
-		nas, plain := s.start("nas", "receive DIR --archive"), s.start("plain", "receive DIR")
-		s.start("first", "publish SRC").wantExit(t, 1)
-		hosttest.Symlink(t, "/", filepath.Join(*nas.dir.Load(), "run/link"))
-		s.start("second", "publish SRC").wantExit(t, 1, "could not send 1 link")
-		s.start("selecting", "publish SRC --expect nas").wantExit(t, 0)
-		hosttest.Symlink(t, "/", filepath.Join(*plain.dir.Load(), "run/link"))
-		s.start("third", "publish SRC").wantExit(t, 0)
+		s.write("later", "x")
+		s.write("../key", "private")
+		key := filepath.Join(s.source, "../key")
+		s.link("link", key)
+		nas := s.start("nas", "receive DIR --archive")
+		s.start("first", "publish SRC --archive").wantExit(t, 0)
+		tree := filepath.Join(*nas.dir.Load(), "run")
+		hosttest.Symlink(t, key, tree+"/own")
+		next := s.start("next", "receive DIR --archive --group next")
+		s.start("plain", "publish "+tree+" --follow-links --to next").wantExit(t, 1, "1 left out (it leads through a received link")
+		next.wantTree(t, "f=x later=x own=private")
+		s.start("archiving", "publish "+tree+" --follow-links --archive --to next").wantExit(t, 0)
+		next.wantTree(t, "f=x later=x link->"+key+" own=private")
+
+		standing := s.start("standing", "publish "+tree+"/later "+tree+"/link --stay --group next")
+		time.Sleep(5 * time.Second)
+		s.link("later", key)
+		s.start("second", "publish SRC --archive --to nas").wantExit(t, 0)
+		time.Sleep(5 * time.Second)
+		standing.wantText(t, "a received link is not followed", true)
+		check.Equal(t, "the copies", hosttest.Tree(t, filepath.Join(*next.dir.Load(), "@next")), "later=x")
 	})
 }
 
@@ -138,7 +144,8 @@ func TestALinkThatAppearsDuringARunIsNotFollowed(t *testing.T) {
 }
 
 func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
-	for flags, want := range map[string]string{"": "link=x", "--archive": "link->f", "--mirror": "link->f"} {
+	const links = "f=y file->../private/f link->../private/f"
+	for flags, want := range map[string][2]string{"": {"f=y file=x link=x", "f=y"}, "--archive": {links, links}} {
 		t.Run(flags, func(t *testing.T) {
 			playPublish(t, 1, func(t *testing.T, s *publishScene) {
 				s.writeTree()
@@ -149,8 +156,8 @@ func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				late := s.start("late", "receive DIR --archive")
 				time.Sleep(5 * time.Second)
-				nas.wantTree(t, "f=y file=x "+want+" sub/f=x")
-				late.wantTree(t, "f=y")
+				nas.wantTree(t, want[0]+" sub/f=x")
+				late.wantTree(t, want[1])
 				p.wantText(t, "leads outside", true)
 
 				s.remove("file")

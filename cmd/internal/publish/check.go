@@ -66,7 +66,6 @@ func (p *Job) RunCheck(ctx context.Context, m *service.Mesh, out *console.Printe
 	if ctx.Err() != nil {
 		return errors.New("stopped before all copies were checked")
 	}
-	p.excuseHeldLinks(all)
 	return errors.Join(p.judgeChecks(all, out), out.Flush())
 }
 
@@ -156,13 +155,6 @@ func (p *Job) printCheck(out *console.Printer, c *copyCheck) {
 		out.Linef("  %-13s  %s", strings.ReplaceAll(string(d.kind), "-", " "), console.Escape(d.Name))
 	}
 	_ = out.Flush() // The printer retains the error.
-}
-
-// excuseHeldLinks forgets the skipped links that all receivers have.
-func (p *Job) excuseHeldLinks(all []*copyCheck) {
-	p.left.links = slices.DeleteFunc(p.left.links, func(link skippedLink) bool {
-		return !slices.ContainsFunc(all, func(c *copyCheck) bool { return c.lacksLink[link.name] })
-	})
 }
 
 // judgeChecks returns the result of the command. Without a selection, every receiver counts, unless it declines the files.

@@ -3,7 +3,6 @@ package publish
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"path"
 	"strings"
@@ -50,9 +49,8 @@ type copyCheck struct {
 	failure     string // why it has not answered
 	isDeclined  bool   // it does not want the files at all
 	differences []difference
-	blocked     int             // how many of them a run would leave as they are, unless the receiver has --overwrite
-	lacksLink   map[string]bool // by the name of a skippedLink
-	warnings    []string        // escaped
+	blocked     int      // how many of them a run would leave as they are, unless the receiver has --overwrite
+	warnings    []string // escaped
 }
 
 // checkCopy checks all trees at one receiver.
@@ -88,7 +86,7 @@ func (p *Job) checkCopy(ctx context.Context, m *service.Mesh, peer *zyre.Peer, s
 
 // checkTrees is one attempt of checkCopy.
 func (p *Job) checkTrees(ctx context.Context, ask rollout.Comparer, source *sourceReading, c *copyCheck) error {
-	*c = copyCheck{peer: c.peer, name: c.name, lacksLink: map[string]bool{}}
+	*c = copyCheck{peer: c.peer, name: c.name}
 	for _, group := range p.groupsOf(c.peer) {
 		for _, tree := range p.trees {
 			ask.Top = engine.File{Group: group, Name: tree.name}
@@ -141,7 +139,7 @@ func (t *treeCheck) run(ctx context.Context, source *sourceReading) (err error) 
 			return err
 		}
 	}
-	if err := cmp.Or(t.checkDirs(ctx), t.checkSkippedLinks(ctx)); err != nil {
+	if err := t.checkDirs(ctx); err != nil {
 		return err
 	}
 	switch {
@@ -231,23 +229,6 @@ func (t *treeCheck) checkDirs(ctx context.Context) error {
 		case !isCovered && t.addFinding(name, true, finding):
 		case c.State == mirror.Directory && c.Mode != 0 && !hasModeOf(&c, disk.AccessOf(dirs[i].Info), 0o700):
 			t.add(name, true, otherMode)
-		}
-	}
-	return err
-}
-
-func (t *treeCheck) checkSkippedLinks(ctx context.Context) error {
-	var originals []mirror.Original
-	for _, link := range t.job.left.links {
-		if name, isInTree := t.below(link.name); isInTree {
-			digest := treeentry.LinkDigest(link.target)
-			originals = append(originals, mirror.Original{Name: name, SHA256: hex.EncodeToString(digest[:])})
-		}
-	}
-	findings, err := t.ask.Examine(ctx, originals)
-	for i, finding := range findings {
-		if finding != mirror.Same && !t.isSource {
-			t.lacksLink[t.tree.name+"/"+originals[i].Name] = true
 		}
 	}
 	return err

@@ -31,8 +31,9 @@ resume a transfer or retry a failed command, run publish again.
 Inside a directory, publish skips and lists hidden files, backup files and links
 to directories. --archive sends those too, including .git and .env, so it needs
 a secure mesh. It does not read .gitignore, so use --exclude. Only zyre's own
-secrets are always left out. Others, such as a TLS key, are sent. A link that
-leads outside the directory is skipped, unless you pass --follow-links.
+secrets are always left out. Others, such as a TLS key, are sent. A link to a
+file outside the directory is skipped, or sent as a link with --archive. To send
+that file instead, pass --follow-links.
 
 With --stay, publish keeps running, serves later receivers, and sends your
 changes and deletions. It sends no new files, so renaming a file deletes its

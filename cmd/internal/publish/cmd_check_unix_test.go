@@ -28,8 +28,8 @@ func TestCheckReportsModesAndSkippedFiles(t *testing.T) {
 	l.publish("--mirror", 0)
 
 	check.NoError(t, os.Symlink("/outside", l.src+"/link"))
-	l.publish("--mirror --check", 1, "identical", "a run would end with this error: could not send 1 link")
-	check.NoError(t, os.Symlink("/outside", l.copy+"/link"))
+	l.publish("--mirror --check", 1, "link")
+	l.publish("--mirror", 0)
 	l.publish("--mirror --check", 0)
 	hosttest.WriteFiles(t, l.src, "line\nbreak")
 	l.publish("--mirror --check", 1, "unsupported file name")

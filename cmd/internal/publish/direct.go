@@ -135,7 +135,6 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			if err != nil {
 				return cmp.Or(blocked, err)
 			}
-			d.excuseLinks(ctx, d.results, []zyre.Peer{peer})
 			return d.arrived(&peer)
 		}
 	}

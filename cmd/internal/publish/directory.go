@@ -2,7 +2,6 @@ package publish
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -59,6 +58,8 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 		p.left.add(why, shown, nil)
 	case err != nil:
 		p.left.addError(shown, err)
+	case info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 && !info.IsDir(): // the latter is a junction on Windows
+		p.addLink(e, info)
 	case isSecret(at, info):
 		p.left.add(secretInDir, shown, nil)
 	case info.IsDir():
@@ -69,8 +70,6 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 			p.left.add(emptyDir, shown, nil)
 		}
 		return p.addDir(e, info, entries)
-	case info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0: // the latter is a junction on Windows
-		p.addLink(e, info)
 	default:
 		p.addFile(e, info)
 	}
@@ -82,31 +81,14 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 
 // addLink adds a symbolic link as a link, or as the file to which it leads, or records why it is omitted.
 func (p *Job) addLink(e treeEntry, link fs.FileInfo) {
-	target, _ := os.Readlink(e.at) // An empty one is not kept.
-	target = filepath.ToSlash(target)
-	if p.links.keeps(e.name, target) {
-		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: int64(len(target)), target: target, info: link, from: e.from, inDir: true})
-		return
-	}
-	info, err := os.Stat(e.at)
-	isFile := err == nil && info.Mode().IsRegular()
-	if err == nil {
-		err = e.from.check(e.at, info)
-	}
-	switch {
-	case p.Archive && !isFile:
-		p.left.addLink(unsentLink, e.at, skippedLink{e.name, target})
-	case errors.Is(err, errOutside):
-		p.left.addLink(outsideLink, e.at, skippedLink{e.name, target})
-	case info == nil && !errors.Is(err, fs.ErrPermission):
-		p.left.add(brokenLink, e.at, nil)
-	case info != nil && info.IsDir():
-		p.left.add(dirLink, e.at, nil)
-	case err != nil:
-		p.left.addError(e.at, err)
-	default:
+	switch target, file, omit := p.resolveLink(e); {
+	case omit != nil:
+		omit(&p.left)
+	case file != nil:
 		p.links.followed = append(p.links.followed, console.Escape(e.at))
-		p.addFile(e, info)
+		p.addFile(e, file)
+	default:
+		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: int64(len(target)), target: target, info: link, from: e.from, inDir: true})
 	}
 }
 

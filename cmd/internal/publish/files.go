@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -61,10 +62,14 @@ func (p *Job) collectFiles(args []string) error {
 		}
 		source := console.ExpandHome(arg)
 		info, err := os.Stat(source)
+		if err := fileguard.CheckPath(source); errors.Is(err, fileguard.ErrReceivedLink) { // A shell wildcard may have matched it.
+			p.left.addError(arg, err)
+			continue
+		}
 		if errors.Is(err, fs.ErrNotExist) && arg != "" {
 			return errtext.New(console.Escape(arg)+": there is no such file or directory; to publish a file under another name, use --as NAME", err)
 		}
-		named = append(named, within.add(source, err == nil && info.IsDir()))
+		named = append(named, within.add(source, info))
 	}
 	for _, arg := range named {
 		if err := p.add(arg, name); err != nil {
@@ -171,8 +176,8 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 		case err == nil:
 			kept = append(kept, f)
 			p.size += f.size
-		case isFileError && f.target != "" && !p.links.keeps(f.name, f.target): // The roster denies its target.
-			p.left.addLink(unsentLink, f.path, skippedLink{f.name, f.target})
+		case isFileError && f.target != "" && !p.links.allows(f.name, f.target):
+			p.left.add(denied, f.path, errLinkDenied)
 		case f.inDir && isFileError:
 			if dir := p.sources.missing(p.absolute(f.path)); dir != "" {
 				return removed(dir)

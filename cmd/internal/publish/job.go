@@ -144,9 +144,6 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 			fmt.Fprintln(p.Stderr, "zyre: the standing offer that had stopped is resuming; its own output shows the results")
 			return nil
 		}
-		if err == nil && !p.Stay && len(p.left.links) > 0 {
-			p.excuseLinks(ctx, rollout.NewOne(m, publisher), p.decisiveReceivers(node))
-		}
 		if !p.Stay {
 			err = p.reportUnreached(node, err)
 		}

@@ -1,7 +1,10 @@
 package publish
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,32 +13,90 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// keptLinks decides which symbolic links --archive sends as links: those that receivers accept, and that stay
-// inside the published directory. Its fields are not modified once the files are published.
+// errLinkDenied is the reason why a link that the roster's rules deny is not sent.
+var errLinkDenied = errtext.New("you may not publish the target of this link; one outside the top directory needs the rule publish *", access.ErrDenied)
+
+// keptLinks is what --archive needs to send symbolic links as links. Its fields are not modified once the files
+// are published.
 type keptLinks struct {
 	trees    []string      // the names of the directories among the arguments, at the receivers
-	followed []string      // the escaped paths of the links that are not kept
+	followed []string      // the escaped paths of the links that are sent as their files
 	guard    *access.Guard // nil without security, and before the node has started
 }
 
-// keeps implements hooks.ContentOptions.KeepsLink.
-func (k *keptLinks) keeps(name, target string) bool {
-	for _, top := range k.trees {
-		to, isInside := treeentry.Resolve(top, name, target)
-		if !isInside || filepath.IsAbs(target) {
-			continue
-		}
-		isAllowed := k.guard == nil || k.guard.Policy().AllowsLinkTo(k.guard.Self().Key, to)
-		return isAllowed && engine.CheckName(to) == nil && !treeentry.IsState(to)
+// staysInside reports whether the target of a link is in the same published directory at every receiver.
+func (k *keptLinks) staysInside(name, target string) bool {
+	return !filepath.IsAbs(target) && slices.ContainsFunc(k.trees, func(top string) bool {
+		_, isInside := treeentry.Resolve(top, name, target)
+		return isInside
+	})
+}
+
+// allows reports whether receivers accept a link from this node.
+func (k *keptLinks) allows(name, target string) bool {
+	return k.guard == nil || treeentry.MayLink(name, target, func(name string) bool {
+		return k.guard.Policy().Allows(k.guard.Self().Key, access.Publish, name)
+	})
+}
+
+// resolveLink decides how a symbolic link in a published directory is sent, even one to a secret. Exactly one result
+// is set: the target if it is sent as a link, the regular file that is sent in its place, or a function that records
+// why it is left out. It has no side effects, and is safe for concurrent use.
+func (p *Job) resolveLink(e treeEntry) (target string, file fs.FileInfo, omit func(*omissions)) {
+	target, _ = os.Readlink(e.at) // An empty one is not kept.
+	target = filepath.ToSlash(target)
+	isLink := p.Archive && target != ""
+	isAllowed := isLink && p.links.allows(e.name, target)
+	if isAllowed && p.links.staysInside(e.name, target) {
+		return target, nil, nil
 	}
-	return false
+	info, err := os.Stat(e.at)
+	if err == nil {
+		err = e.from.check(e.at, info)
+	}
+	if err == nil && p.Secrets.IsBackup(e.at) {
+		err = errSecret
+	}
+	why := specialFile
+	switch {
+	case err == nil && info.Mode().IsRegular():
+		return "", info, nil
+	case isAllowed:
+		return target, nil, nil
+	case isLink:
+		return "", nil, func(l *omissions) { l.add(denied, e.at, errLinkDenied) }
+	case info == nil && !errors.Is(err, fs.ErrPermission):
+		why = brokenLink
+	case info != nil && info.IsDir():
+		why = dirLink
+	case err != nil:
+		return "", nil, func(l *omissions) { l.addError(e.at, err) }
+	}
+	return "", nil, func(l *omissions) { l.add(why, e.at, nil) }
+}
+
+// keepsLink implements hooks.ContentOptions.KeepsLink. A file can become a link, or a link change, at any time.
+func (p *Job) keepsLink(name, target string) bool {
+	if p.links.staysInside(name, target) {
+		return p.links.allows(name, target)
+	}
+	f, isListed := p.admitted.get(name)
+	if !isListed || !f.inDir {
+		return false
+	}
+	dir := filepath.Dir(f.path)
+	if info, err := os.Stat(dir); err != nil || f.from.check(dir, info) != nil { // It has become a link too.
+		return false
+	}
+	kept, _, _ := p.resolveLink(treeEntry{at: f.path, name: name, from: f.from})
+	return kept == target
 }
 
 // warnOfDifferences says in which ways the copies of --archive will differ from their source.
@@ -51,7 +112,7 @@ func (p *Job) warnOfDifferences() {
 
 // needsArchive reports whether only receive --archive accepts a file.
 func (p *Job) needsArchive(f publishedFile) bool {
-	return treeentry.IsHidden(f.name) || p.links.keeps(f.name, f.target)
+	return treeentry.IsHidden(f.name) || (f.target != "" && p.links.allows(f.name, f.target))
 }
 
 // withoutRefused drops the files that a peer does not accept, and returns the error that reports them.

@@ -43,7 +43,7 @@ func (p *Job) keepInReserve(f publishedFile) bool {
 	digests, isKnown := p.index.Recall(p.absolute(f.path), f.info)
 	if f.target != "" {
 		digests.SHA256 = treeentry.LinkDigest(f.target)
-		isKnown = p.links.keeps(f.name, f.target)
+		isKnown = p.links.allows(f.name, f.target)
 	}
 	if isKnown {
 		reserved := &reservedFile{publishedFile: f, sha256: hex.EncodeToString(digests.SHA256[:])}

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
@@ -19,7 +20,7 @@ import (
 type reason int
 
 // The reasons before specialFile do not apply with --archive. Those from badName on make the command fail,
-// after it has sent the rest; for links, see skippedLink.
+// after it has sent the rest.
 const (
 	hiddenName reason = iota
 	backupName
@@ -35,7 +36,7 @@ const (
 	badName
 	secretArgument
 	outsideLink
-	unsentLink
+	receivedLink
 	unreadable
 	denied
 	reasonCount
@@ -52,7 +53,7 @@ var reasonTexts = [reasonCount]string{
 	ownState:       "state of an inbox or a mirror",
 	leftOutTarget:  "link to a file that is left out: to send that, pass the link as an argument",
 	outsideLink:    "link that leads outside the directory",
-	unsentLink:     "link that leads outside the published files, and not to a regular file",
+	receivedLink:   "it leads through a received link, and out of that link's directory",
 	vanished:       "removed while it was being published",
 	secretInDir:    secrets.Kinds + " are secret",
 	secretArgument: secrets.Kinds + " are secret, even as arguments",
@@ -73,7 +74,6 @@ type omission struct {
 // omissions lists, by reason, the entries of the published directories that are not published.
 type omissions struct {
 	paths [reasonCount][]omission
-	links []skippedLink // those of outsideLink and unsentLink that a receiver may lack
 }
 
 //go:noinline // saves space
@@ -81,16 +81,14 @@ func (l *omissions) add(why reason, path string, err error) {
 	l.paths[why] = append(l.paths[why], omission{path, err})
 }
 
-// addLink adds a link that the user expects to be sent.
-func (l *omissions) addLink(why reason, path string, link skippedLink) {
-	l.add(why, path, nil)
-	l.links = append(l.links, link)
-}
-
 // addError adds a path that has failed with err.
 func (l *omissions) addError(path string, err error) {
-	if errors.Is(err, errOutside) { // It has become a link since it was listed, and no receiver has a link without a name.
-		l.addLink(outsideLink, path, skippedLink{})
+	if errors.Is(err, errOutside) {
+		l.add(outsideLink, path, nil)
+		return
+	}
+	if errors.Is(err, fileguard.ErrReceivedLink) {
+		l.add(receivedLink, path, nil)
 		return
 	}
 	if errors.Is(err, errLeftOut) {
@@ -178,9 +176,12 @@ func (l *omissions) failure() error {
 	if n := len(l.paths[badName]) + len(l.paths[unreadable]); n > 0 {
 		err = fmt.Errorf("not everything was sent (%d skipped): rename the files with unsupported names, and fix the permissions of unreadable files", n)
 	}
-	if n := len(l.links); n > 0 {
-		err = errors.Join(err, fmt.Errorf("could not send %s: use relative targets inside the directory, leave such links out with --exclude, "+
+	if n := len(l.paths[outsideLink]); n > 0 {
+		err = errors.Join(err, fmt.Errorf("could not send %s: leave such links out with --exclude, pass --archive to send them as links, "+
 			"or pass --follow-links to send the files to which they lead", console.Count(n, "link")))
+	}
+	if len(l.paths[receivedLink]) > 0 {
+		err = errors.Join(err, fileguard.ErrReceivedLink)
 	}
 	if len(l.paths[secretArgument]) > 0 {
 		err = errors.Join(err, secrets.ErrWithheld)

@@ -23,7 +23,7 @@ func (p *Job) contentOptions(node *zyre.Node) content.Options {
 	if p.Archive {
 		p.links.guard = hooks.Guard(node)
 		hooks.Of(&opt).Archive = true
-		hooks.Of(&opt).KeepsLink = p.links.keeps
+		hooks.Of(&opt).KeepsLink = p.keepsLink
 	}
 	if p.Mirror {
 		hooks.Of(&opt).Digests = p.index

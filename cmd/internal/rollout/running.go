@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -72,6 +73,9 @@ func (r *Receiver) runningFor(call *service.Request) (version string, fallback e
 // readVersion returns the first line of a file as a label. It does not reject a file that is large or not
 // text, because the version may be the header of an image, or a string in the device tree that ends with a zero.
 func readVersion(path string) (string, error) {
+	if err := fileguard.CheckPath(path); err != nil { // It may be in the inbox.
+		return "", err
+	}
 	file, err := disk.OpenShared(path)
 	if err != nil {
 		return "", err

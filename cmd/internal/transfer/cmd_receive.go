@@ -28,7 +28,8 @@ can replace or delete modified copies without a backup, and a mirror can move
 your files to DIR/.filemq/aside.
 
 --archive accepts hidden files and symbolic links, and lets a mirror delete its
-unmodified copies. Such a tree can contain hooks that run when you use it.
+unmodified copies. Such a tree can contain hooks that run when you use it, and
+links to any of your files. zyre does not follow those, but other programs do.
 --adopt gives an existing tree to the first mirror that has most of its paths,
 which can then replace or delete the identical files. Without --from or a
 roster, that can be any node in the mesh.

@@ -79,6 +79,7 @@ type Config struct {
 	Excludes func(name string, isDir bool) bool
 	// Admit, if it is not nil, is asked before a version of a regular file is published, and withholds it by returning
 	// an error. info describes the file to which path has just led. It must be safe for concurrent use.
+	// If it is nil, linked files are checked with fileguard.CheckPath.
 	Admit func(name, path string, info fs.FileInfo) error
 	// OnSkipped, if it is not nil, is called after each full scan.
 	OnSkipped func(Skipped)

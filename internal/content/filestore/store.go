@@ -146,6 +146,9 @@ func openDir(cfg *Config) (files directory, err error) {
 	}
 	cfg.Dir, err = filepath.Abs(cfg.Dir)
 	if err == nil {
+		err = fileguard.CheckPath(cfg.Dir)
+	}
+	if err == nil {
 		files.root, err = os.OpenRoot(cfg.Dir)
 		err = disk.Explain(cfg.Dir, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // This file applies Config.Admit. Asking once for each version is enough, because the store hashes and
@@ -16,6 +17,9 @@ import (
 // admit asks about the file with the state at. The error is errFileChanged if the name has another state by now.
 func (s *Store) admit(name string, at fileState) error {
 	ask := s.cfg.Admit
+	if ask == nil && at.link != "" {
+		ask = func(_, path string, _ fs.FileInfo) error { return fileguard.CheckPath(path) }
+	}
 	if ask == nil || at.stamp.isLink {
 		return nil
 	}

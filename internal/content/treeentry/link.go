@@ -27,6 +27,16 @@ func IsLink(digest [sha256.Size]byte) bool { return string(digest[:len(linkMark)
 // IsLinkHex is like IsLink, for a digest in hex.
 func IsLinkHex(digest string) bool { return strings.HasPrefix(strings.ToLower(digest), linkMarkHex) }
 
+// MayLink reports whether a sender may publish a link with this name and target. It must be allowed to publish the
+// target, or the files in it. If that may be outside the top directory, it must be allowed to publish every name.
+func MayLink(name, target string, mayPublish func(name string) bool) bool {
+	top, _, _ := strings.Cut(name, "/")
+	if to, isInside := Resolve(top, name, target); isInside {
+		return mayPublish(to) || mayPublish(to+"/*")
+	}
+	return mayPublish("*") // Only a pattern that covers every name matches this.
+}
+
 // Resolve returns the name to which the link with this name points. ok is false unless the target is relative,
 // has ".." only at its start, and stays within the directory top, which must contain the link.
 //

@@ -31,6 +31,14 @@ func TestResolveStaysInside(t *testing.T) {
 	check.Equal(t, "a link in another directory", ok, false)
 }
 
+func TestALinkThatMayLeaveNeedsEveryName(t *testing.T) {
+	for target, want := range map[string]string{"f": "top/a/f top/a/f/*", "../f": "top/f top/f/*", "../../f": "*", "/etc": "*", "b/../f": "*"} {
+		var asked []string
+		check.Equal(t, target, MayLink("top/a/link", target, func(name string) bool { asked = append(asked, name); return false }), false)
+		check.Equal(t, target, strings.Join(asked, " "), want)
+	}
+}
+
 func TestReservedNames(t *testing.T) {
 	for _, name := range []string{".senders", "a/.FileMQ/journal", "a/.ſenders", "a/\u200c.file\u200dmq", "a/.results-1.new", "a/.senders ."} {
 		check.Equal(t, name+" is state", IsState(name), true)

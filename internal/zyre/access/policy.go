@@ -219,11 +219,6 @@ func (p *Policy) Allows(key curve.Key, verb Verb, object string) bool {
 	return p.search(key, verb, object, (*pattern).matches)
 }
 
-// AllowsLinkTo reports whether a member may publish the file with this name, or the files in such a directory.
-func (p *Policy) AllowsLinkTo(key curve.Key, name string) bool {
-	return p.Allows(key, Publish, name) || p.Allows(key, Publish, name+"/*")
-}
-
 // AllowsBelow reports whether Allows is true for any object that begins with prefix.
 func (p *Policy) AllowsBelow(key curve.Key, verb Verb, prefix string) bool {
 	return p.search(key, verb, prefix, (*pattern).matchesBelow)

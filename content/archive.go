@@ -163,7 +163,10 @@ func (c *Content) claimTrees() {
 		if store.TreeOwner(top) != "" || receipt.Sender == "" {
 			continue
 		}
-		rule := fileguard.Rule{Receipts: c.senders.Receipts, Owns: func(name string) bool { return c.senders.owns(name, receipt.Sender) }}
+		rule := fileguard.Rule{Receipts: c.senders.Receipts, Owns: func(name string) bool {
+			sender := c.senders.Get(name).Sender
+			return sender != "" && c.treeOwnerOf(sender) == c.treeOwnerOf(receipt.Sender)
+		}}
 		if _, err := rule.Obstacles(top, false); err != nil {
 			continue
 		}

@@ -19,7 +19,7 @@ import (
 func (b *inbox) rule() fileguard.Rule {
 	return fileguard.Rule{
 		Receipts: b.senders.Receipts, AwaitFlushed: b.Store.AwaitFlushed,
-		Sender: b.sender, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
+		Sender: b.sender, Origin: b.receiptFor("").Origin, TakesOver: b.rights.claim().Force, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
 	}
 }
 
@@ -32,6 +32,9 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	}
 	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
 		err = b.Store.AwaitFlushed(name)
+	}
+	if errors.Is(err, fileguard.ErrForeign) && b.needsForce(name) {
+		err = b.otherSenderError(replaceAdvice)
 	}
 	if errors.Is(err, fileguard.ErrChanged) {
 		err = fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", err)
@@ -169,8 +172,8 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 		switch {
 		case err == nil && len(o.Dirs) > 0:
 			return nil
-		case errors.Is(err, errMountPoint):
-			return errtext.New(err.Error(), conflict)
+		case errors.Is(err, errMountPoint), errors.Is(err, errOtherSender):
+			return errtext.New(err.Error(), conflict, err)
 		case b.mirror != nil && b.senders.IsDir(name):
 			return errtext.New(b.inTheWay().Error(), conflict)
 		}

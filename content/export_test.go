@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -79,3 +80,15 @@ func NoteModes(c *Content, p zyre.Peer, modes string, names ...string) {
 
 // MaxAnnouncedModes is the number of names whose modes are remembered for one key.
 const MaxAnnouncedModes = maxModeBytes / modeBytes
+
+// InboxForClaim returns the store that the files of a sender with an origin go to.
+func InboxForClaim(c *Content, origin string, force bool) filemq.Store {
+	r := c.rightsOf(&zyre.Peer{})
+	r.setClaim(origin, force)
+	return c.inboxOf(r)
+}
+
+// OwnerOf returns whose a file is for a sender with an origin.
+func OwnerOf(c *Content, origin, name string) tree.Owner {
+	return InboxForClaim(c, origin, false).(*inbox).rights.owner(name)
+}

@@ -47,7 +47,7 @@ func TestAMissingFileCausesARecheck(t *testing.T) {
 		c := &Content{ctx: t.Context(), senders: &senders{Receipts: receipts}, recheck: make(chan struct{}, 1)}
 		hooks.Of(&c.opt).HasGate = true
 		notice(&inbox{
-			Store: store, sender: "ann", senders: c.senders, rights: &rights{c: c},
+			Store: store, sender: "ann", senders: c.senders, rights: &rights{c: c, sender: "ann"},
 			incoming: new(incomingFiles), mirror: new(fileguard.Mirror),
 		})
 		if len(c.recheck) == 0 {

@@ -24,7 +24,20 @@ type gate struct {
 	admit   hooks.Gate
 	lock    hooks.Lock // may be nil
 	outcome func(hooks.File) (isInstalled, hasFailed bool)
+	claimOf func(context.Context, *hooks.Arrival) (hooks.Claim, error) // may be nil
 }
+
+func (g *gate) isReady() bool {
+	select {
+	case <-g.isSet:
+		return true
+	default:
+		return false
+	}
+}
+
+// hasCommand reports whether the receiver runs an install command, or has its files confirmed.
+func (g *gate) hasCommand() bool { return g.isReady() && g.lock != nil }
 
 func (g *gate) set(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasFailed bool)) {
 	g.once.Do(func() {
@@ -37,6 +50,9 @@ func (g *gate) set(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasF
 // admit asks the gate before a transfer, so that a rejected version cannot supersede a download. If the
 // sender may not replace the file, the gate is not asked, and the transfer fails for that reason.
 func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256, isMissing bool) error {
+	if err := b.rights.identify(ctx); err != nil {
+		return err
+	}
 	if !b.isGated() || digest.IsZero() || !b.mayReplace(name, isMissing) {
 		return nil
 	}
@@ -54,19 +70,6 @@ func (b *inbox) mayReplace(name string, isMissing bool) bool {
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.
 func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, isCommit bool) error {
-	return b.callGate(ctx, name, hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit})
-}
-
-// checkDeletion returns the gate's objection to the removal of a file that the sender could otherwise take over.
-func (b *inbox) checkDeletion(ctx context.Context, name string) error {
-	if !b.owns(name) || b.mirror != nil { // A mirror deletes only its own copies.
-		return nil
-	}
-	return b.callGate(ctx, name, hooks.Arrival{IsDeletion: true})
-}
-
-// callGate completes an arrival with its name and sender, and passes it to the gate, if there is one.
-func (b *inbox) callGate(ctx context.Context, name string, arrival hooks.Arrival) error {
 	if !b.isGated() {
 		return nil
 	}
@@ -77,13 +80,10 @@ func (b *inbox) callGate(ctx context.Context, name string, arrival hooks.Arrival
 	if err := c.awaitGate(ctx); err != nil {
 		return err
 	}
-	arrival.Peer = b.rights.peer.ID
-	arrival.PeerName = b.rights.peer.Name
-	arrival.Key = b.rights.key
-	arrival.Groups = b.rights.peer.Groups
+	arrival := b.rights.arrival(hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit})
 	arrival.File.Group, arrival.File.Name = splitPath(name)
 	policy := c.guard.Policy()
-	if err := c.gate.admit(ctx, &arrival); err != nil {
+	if err := c.gate.admit(ctx, arrival); err != nil {
 		if errors.Is(err, access.ErrDenied) {
 			b.rights.noteRefusal(policy)
 		}
@@ -92,7 +92,19 @@ func (b *inbox) callGate(ctx context.Context, name string, arrival hooks.Arrival
 	return nil
 }
 
+// arrival completes an arrival with its sender.
+func (r *rights) arrival(a hooks.Arrival) *hooks.Arrival {
+	a.Peer = r.peer.ID
+	a.PeerName = r.peer.Name
+	a.Key = r.key
+	a.Groups = r.peer.Groups
+	return &a
+}
+
 func (c *Content) awaitGate(ctx context.Context) error {
+	if c.gate.isReady() {
+		return nil
+	}
 	select {
 	case <-c.gate.isSet:
 		return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
@@ -47,9 +48,6 @@ func (b *inbox) name(path string) (string, error) {
 	return b.groupDir + path, nil
 }
 
-// owns reports whether the sender may replace or delete the file of that name.
-func (b *inbox) owns(name string) bool { return b.rights.owns(name, b.sender) }
-
 // localName strips the group directory from a full store name.
 func (b *inbox) localName(name string) (path string, ok bool) {
 	if b.groupDir == "" {
@@ -60,8 +58,13 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 
 // Snapshot implements filemq.Source. It lists only the files relevant to this sender, as they were
 // delivered. A local modification therefore does not cause a retransfer, unless Options.Overwrite is
-// set.
+// set, or a single run must report it.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
+	_ = b.rights.identify(ctx) // Each change asks again, and reports the error.
+	claim, hasCommand := b.rights.claim(), b.rights.c.gate.hasCommand()
+	// A command's own results cover its files.
+	hidesModified := b.rights.c.opt.Overwrite || (claim.IsSingleRun && !hasCommand)
+	takesOver := claim.Force && !hasCommand
 	// These are read in the order in which a version passes through them, so that it is in one of the lists.
 	arriving := b.rights.c.departures.pending()
 	for name, next := range b.incoming.versions() {
@@ -89,8 +92,9 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 			e = filemq.Entry{SHA256: r.Digest()}
 			isUnchanged = false
 		}
-		if b.rights.c.opt.Overwrite && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path) {
-			e = filemq.Entry{}
+		isTakenOver := takesOver && b.rights.owner(b.groupDir+path) == tree.Yielded
+		if isTakenOver || (hidesModified && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path)) {
+			e = filemq.Entry{} // The sender then announces its version.
 		}
 		e.Path = path
 		kept = append(kept, e)
@@ -205,7 +209,9 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 // createInstead handles the conflict of a file with the sender's earlier files or directories. It
 // tries again even if it cannot remove them, because a concurrent operation may just have done so.
 func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
-	if _, err := b.obstacles(want.Path, false); err != nil && b.mirror == nil {
+	if _, err := b.obstacles(want.Path, false); errors.Is(err, errOtherSender) {
+		return nil, err
+	} else if err != nil && b.mirror == nil {
 		return create(ctx, want)
 	}
 	if !want.SHA256.IsZero() { // An outdated version must not remove anything.
@@ -230,10 +236,12 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err != nil {
 		return err
 	}
-	if err := b.checkDeletion(ctx, name); errors.Is(err, fileguard.ErrForeign) {
-		return errtext.New(err.Error(), err, filemq.ErrDeclined)
-	} else if err != nil {
+	if err := b.rights.identify(ctx); err != nil {
 		return err
+	}
+	if b.needsForce(name) && b.rights.refusal(name) == nil {
+		err := b.otherSenderError(deleteAdvice)
+		return errtext.New(err.Error(), err, filemq.ErrDeclined)
 	}
 	maySupersede := b.maySupersede(name)
 	b.clear(ctx, name)
@@ -276,7 +284,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	}
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
-	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.receiptFor(is.Path), func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
 		}

@@ -141,6 +141,9 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		return context.Cause(a.ctx)
 	}
 	defer func() { <-slots }()
+	if err := a.in.rights.identify(a.ctx); err != nil {
+		return err
+	}
 	want := a.wanted()
 	if a.in.has(a.ctx, a.name, &want) {
 		a.entry = want

@@ -239,6 +239,9 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if err := b.checkHandedOver(name); err != nil {
 		return err
 	}
+	if err := b.rights.identify(ctx); err != nil {
+		return err
+	}
 	b.noteModes(name, e.Modes)
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)

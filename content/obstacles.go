@@ -16,6 +16,12 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 		rule.IsMovable = b.isMovable
 	}
 	o, err := rule.Obstacles(name, isDir)
+	if errors.Is(err, fileguard.ErrForeign) {
+		rule.Owns = b.ownsWithForce
+		if _, withForce := rule.Obstacles(name, isDir); withForce == nil {
+			return o, b.otherSenderError(deleteAdvice)
+		}
+	}
 	for _, file := range o.Files {
 		err = cmp.Or(err, b.rights.check(file))
 		if b.mirror != nil && !b.isOwnCopy(file) {
@@ -46,9 +52,6 @@ func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (de
 		}
 		defer unlock(false)
 		o, err = b.obstacles(name, isDir)
-	}
-	for i := 0; i < len(o.Files) && err == nil; i++ {
-		err = b.checkDeletion(ctx, o.Files[i])
 	}
 	if err = cmp.Or(err, b.Moved()); err != nil {
 		return 0, err

@@ -256,9 +256,6 @@ func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, w
 	in.isPrivate = true
 	if err := in.admit(ctx, o.File, want.SHA256, in.senders.Missing(o.File)); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
-	} else if errors.Is(err, fileguard.ErrForeign) {
-		in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error(), Err: err})
-		return fmt.Errorf("%w: %w", ErrNotTaken, err)
 	} else if err != nil {
 		return err
 	}
@@ -318,8 +315,6 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 			cancel(fmt.Errorf("%w: %w", ErrNotTaken, ev.Err))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
 			if err := errors.Join(in.Moved(), in.rights.check(name), in.precheck(ctx, name, want.SHA256)); err != nil {
-				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
-			} else if err := in.admit(ctx, name, want.SHA256, false); errors.Is(err, fileguard.ErrForeign) {
 				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
 			}
 		}

@@ -115,7 +115,7 @@ func TestAReceiverPassesOnOnlyAnnouncedFiles(t *testing.T) {
 func TestAPrivateVersionOfAnAnnouncedFileIsNotPassedOn(t *testing.T) {
 	m, r := newRoster(t, "")
 	owner := m.member(r.Config(meshtest.Owner), content.Options{})
-	gw := m.member(r.Config("gw"), content.Options{})
+	gw := m.member(r.Config("gw"), content.Options{Overwrite: true})
 	owner.must(owner.Publish(file(t, strings.Repeat("x", 4<<20)), "plan"))
 	gw.until(content.Delivered, "plan")
 	owner.close()

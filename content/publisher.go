@@ -154,7 +154,7 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 func (c *Content) inboxOf(r *rights) *inbox {
 	p := &r.peer
 	in := &inbox{
-		Store: c.in, senders: c.senders, sender: c.senderID(p), rights: r,
+		Store: c.in, senders: c.senders, sender: r.sender, rights: r,
 		incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p),
 		updateSlots: make(chan struct{}, maxUpdates),
 	}

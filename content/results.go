@@ -132,12 +132,19 @@ func (v inboxView) SetGate(admit hooks.Gate, outcome func(hooks.File) (isInstall
 	v.c.gate.set(admit, outcome)
 }
 
+func (v inboxView) SetClaims(claimOf func(context.Context, *hooks.Arrival) (hooks.Claim, error)) {
+	v.c.gate.claimOf = claimOf
+}
+
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
 	p, connected := v.c.node.Peer(from)
 	if !connected {
 		return false
 	}
 	in, name := v.c.inboxOf(v.c.rightsOf(&p)), v.Path(f)
+	ctx, cancel := context.WithCancel(v.c.ctx)
+	cancel()
+	_ = in.rights.identify(ctx) // It must not wait for the peer, whose query or transfer has made its claim known.
 	r := v.c.senders.Get(name)
 	isUsersCopy := r.Sender == "" && r.SHA256 == f.SHA256 // publishing it again retries its command
 	return in.mayReplace(name, in.senders.Missing(name)) || (isUsersCopy && in.mayCompare(name))
@@ -190,6 +197,9 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 		return false, zyre.ErrUnknownPeer
 	}
 	in := v.c.inboxOf(v.c.rightsOf(&p))
+	if err := in.rights.identify(ctx); err != nil {
+		return false, err
+	}
 	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
 	if in.rights.isInSource(v.Path(f)) {
 		_, err := in.confirm(ctx, v.Path(f), want) // A command needs the receipt.

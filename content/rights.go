@@ -26,6 +26,10 @@ type rights struct {
 	c    *Content
 	peer zyre.Peer
 	key  curve.Key // the key of the sender's server; zero without security
+	// sender is the result of senderID.
+	sender string
+	// claimed is nil until identify or setClaim has set it.
+	claimed atomic.Pointer[hooks.Claim]
 	// refusedBy is the policy at the first rejection. When the policy changes, the sender must announce
 	// its files again.
 	refusedBy atomic.Pointer[access.Policy]
@@ -36,7 +40,7 @@ type rights struct {
 }
 
 func (c *Content) rightsOf(p *zyre.Peer) *rights {
-	return &rights{c: c, peer: *p, key: c.keyOf(p)}
+	return &rights{c: c, peer: *p, key: c.keyOf(p), sender: c.senderID(p)}
 }
 
 // keyOf returns a peer's authenticated key, or zero without security.
@@ -106,21 +110,6 @@ func (r *rights) isAttachment(name string) bool {
 func (r *rights) isOutdated() bool {
 	old := r.refusedBy.Load()
 	return old != nil && old != r.c.guard.Policy()
-}
-
-// owns reports whether the sender may replace or delete a received file. With a roster, this
-// depends on the rules rather than on the original sender.
-func (r *rights) owns(name, sender string) bool {
-	policy := r.c.guard.Policy()
-	if !policy.IsRoster() {
-		return r.c.senders.owns(name, sender)
-	}
-	owner := r.c.senders.Get(name).Sender
-	_, published := splitPath(name)
-	if policy.Allows(r.key, access.Publish, published) {
-		return owner != ""
-	}
-	return owner == sender && r.isAttachment(name)
 }
 
 // mayKnow reports whether the sender may learn the name and digest of a partial file.

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -130,9 +131,27 @@ func TestRulesAreRecheckedBeforeDelivery(t *testing.T) {
 	owner.lacks("firmware/a")
 }
 
-func TestPublishPermissionAllowsReplaceAndRetract(t *testing.T) {
-	m, r := newRoster(t, "gateway publish *")
+func TestAMembersFileStaysUntilItsKeyHasLeftTheRoster(t *testing.T) {
+	long.Only(t)
+	m, r := newRoster(t, "")
 	owner := m.member(r.Config(meshtest.Owner), content.Options{})
+	gw := m.member(r.Config("gw"), content.Options{})
+	gw.must(gw.Publish(file(t, "first"), "a"))
+	owner.until(content.Delivered, "a")
+	gw.close()
+	gw2 := m.member(r.Config("gw2"), content.Options{})
+	gw2.must(gw2.Publish(file(t, "second"), "a"))
+	owner.wantRefusal("a", "with --as, or replace it with zyre publish --force")
+	owner.has("a", "first")
+
+	check.NoError(t, roster.Remove(r.Dir(meshtest.Owner), "gw"))
+	owner.until(content.Delivered, "a")
+	owner.has("a", "second")
+}
+
+func TestOverwriteLetsAnotherMemberReplaceAndRetract(t *testing.T) {
+	m, r := newRoster(t, "gateway publish *")
+	owner := m.member(r.Config(meshtest.Owner), content.Options{Overwrite: true})
 	owner.must(os.WriteFile(filepath.Join(owner.inbox, "own"), []byte("mine"), 0o666))
 	gw := m.member(r.Config("gw"), content.Options{})
 	for _, name := range []string{"a", "b"} {

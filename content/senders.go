@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
-// recoverReceipts reports damaged receipts, and rebuilds those that it can. A failure is only logged,
+// recoverReceipts reports damaged receipts, and rebuilds or completes those that it can. A failure is only logged,
 // because an inbox on a full disk must still open.
 func (c *Content) recoverReceipts(receipts *fileguard.Receipts) {
 	receipts.Damage().Report(c.log, "if the only receipt for a file was lost, that file is not updated until you remove it")
@@ -20,13 +20,18 @@ func (c *Content) recoverReceipts(receipts *fileguard.Receipts) {
 	} else if len(names) > 0 {
 		c.log.Warn("recovered file receipts that were lost in a power cut", "inbox", c.opt.Inbox, "files", len(names), "first", names[0])
 	}
+	if c.node.Curve() != nil {
+		return
+	}
+	if err := receipts.ImportOrigins(formats.Publications); err != nil {
+		c.log.Warn("cannot copy the senders of files into their receipts, so other senders may replace them", "inbox", c.opt.Inbox, "error", err)
+	}
 }
 
-// senders records which sender delivered each file in an inbox, and decides who may change it.
+// senders records which sender delivered each file in an inbox.
 type senders struct {
 	*fileguard.Receipts
-	secure    bool // a sender is a key, which no other node can use
-	overwrite bool // Options.Overwrite
+	secure bool // a sender is a key, which no other node can use
 
 	mu      sync.Mutex
 	present map[string]bool // guarded by mu; senders that are connected
@@ -72,16 +77,9 @@ func (s *senders) setPresent(present map[string]bool) {
 	s.present = present
 }
 
-// owns reports whether sender may change a file. Without security, a node's name may change on restart,
-// so any sender may take over a file whose original sender is not connected. With security, a
-// file whose sender was lost in a power cut can be taken over only with Options.Overwrite.
-func (s *senders) owns(name, sender string) bool {
-	owner := s.Get(name).Sender
-	if owner == fileguard.UnknownSender && s.overwrite {
-		return true
-	}
+// isPresent reports whether a sender is connected.
+func (s *senders) isPresent(sender string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	mayTakeOver := owner != "" && !s.secure && !s.present[owner]
-	return owner == sender || mayTakeOver
+	return s.present[sender]
 }

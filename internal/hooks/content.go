@@ -144,7 +144,6 @@ type FileServer struct {
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
 // when the policy changes. A digest of zeros means that the file would give way to the other kind.
-// With Arrival.IsDeletion, it only decides whether that sender may remove the file.
 type Gate func(context.Context, *Arrival) error
 
 // A Lock waits until the path of a file may be changed, and keeps commands from starting for it until unlock
@@ -159,8 +158,13 @@ type Arrival struct {
 	Key      curve.Key // zero without security
 	Groups   []string  // the groups that the peer has joined; must not be modified
 	IsCommit bool      // the file is complete
-	// IsDeletion means that the sender wants to delete the file, or needs its name. File has no digest.
-	IsDeletion bool
+}
+
+// A Claim is what a sender says of itself.
+type Claim struct {
+	Origin      string // identifies it without security; empty if it has none
+	Force       bool   // it wants to take over the files of other senders
+	IsSingleRun bool   // it exits once the files have arrived, so it must learn at once of those that cannot
 }
 
 // File identifies one version of a published file.
@@ -195,8 +199,12 @@ type Inbox interface {
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
 	// An installed file is not downloaded again once it is removed. A failed one may be deleted to make room.
 	SetGate(admit Gate, outcome func(File) (isInstalled, hasFailed bool))
-	// SetLock sets the Lock that the inbox holds while it replaces or deletes a file. Call it before SetGate.
+	// SetLock sets the Lock that the inbox holds while it replaces or deletes a file. Call it before SetGate, and
+	// only for an install command, which also lets senders replace each other's files.
 	SetLock(Lock)
+	// SetClaims sets the function that asks the peer of an Arrival for its Claim. Call it before SetGate. It must
+	// return a claim that it knows even if ctx is done.
+	SetClaims(func(context.Context, *Arrival) (Claim, error))
 	// Receipt returns the receipt for the path of f, which may be for another version, or empty. Its
 	// sender is the last one for which the file has counted as delivered.
 	Receipt(f File) Receipt

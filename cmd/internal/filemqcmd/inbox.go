@@ -106,7 +106,7 @@ type clientPartial struct {
 // Commit implements filemq.Partial.
 func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	rule := p.to.rule
-	got, err := rule.Commit(ctx, p.Partial, is, "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := rule.Commit(ctx, p.Partial, is, fileguard.Receipt{}, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := rule.CheckSideFile(ctx, is.Path, next); err != nil || isFree {
 			return filemq.SHA256{}, err
 		}

@@ -63,18 +63,33 @@ func TestAnotherSendersFileIsReplacedOnlyWithForce(t *testing.T) {
 	})
 }
 
-func TestAReceiverForSeveralSendersLetsThemReplaceFiles(t *testing.T) {
-	for _, flags := range []string{"--overwrite", "--from annx --from bobxx"} {
+func TestOverwriteButNotFromLetsSendersReplaceEachOthersFiles(t *testing.T) {
+	for flags, want := range map[string]struct {
+		code int
+		text string
+	}{"--overwrite": {0, "bob"}, "--from annx --from bobxx": {1, "ann"}} {
 		playPublish(t, 1, func(t *testing.T, s *publishScene) {
 			u := newUsers(s)
 			nas := s.start("nas", "receive DIR "+flags)
-			for _, user := range []string{"ann", "bob"} {
-				s.write("f", user)
-				u.run(user, "publish SRC").wantExit(t, 0)
-				check.Equal(t, "the copy with "+flags, nas.read("f"), user)
-			}
+			s.write("f", "ann")
+			u.run("ann", "publish SRC").wantExit(t, 0)
+			s.write("f", "bob")
+			u.run("bob", "publish SRC").wantExit(t, want.code)
+			check.Equal(t, "the copy with "+flags, nas.read("f"), want.text)
 		})
 	}
+}
+
+func TestAModifiedCopyOfAnUnchangedFileFailsTheRun(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		u := newUsers(s)
+		nas := s.start("nas", "receive DIR")
+		s.write("f", "sent")
+		u.run("ann", publish).wantExit(t, 0)
+		hosttest.WriteFile(t, filepath.Join(*nas.dir.Load(), "run/f"), "edited")
+		u.run("ann", publish).wantExit(t, 1, "changed here")
+		check.Equal(t, "the copy", nas.read("f"), "edited")
+	})
 }
 
 func TestASenderWithoutALedgerCanUpdateItsFile(t *testing.T) {

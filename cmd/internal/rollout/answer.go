@@ -1,12 +1,12 @@
 package rollout
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -39,7 +39,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 		return r.serveInventory(ctx, call)
 	}
 	updated := make(chan struct{}, 1)
-	q, taken, err := r.openQuery(call, req, updated)
+	q, err := r.openQuery(call, req, updated)
 	if err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
@@ -49,7 +49,6 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 		r.apply(func() { check = r.engine.Examine(q, i) })
 		if check != nil {
 			found := r.inspect(ctx, call.Caller, check.File) // hashes the file, so not under the lock
-			found.Problem = cmp.Or(found.Problem, taken[i])
 			r.apply(func() { r.engine.Checked(check, found) })
 		}
 	}
@@ -74,12 +73,13 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 }
 
 // openQuery checks the caller's permission for each file, and registers the query. The service
-// itself is open to every peer, so this is its only access control. taken has the refusal of each
-// file whose name is another sender's, by its index.
-func (r *Receiver) openQuery(call *service.Request, req Request, updated chan struct{}) (q *engine.Query, taken map[int]string, err error) {
+// itself is open to every peer, so this is its only access control.
+func (r *Receiver) openQuery(call *service.Request, req Request, updated chan struct{}) (q *engine.Query, err error) {
 	sender := engine.Sender{ID: call.Caller, Name: lookup.CallerName(r.node, call.Caller, call.CallerKey), Key: call.CallerKey}
 	sender.IsNumbered = len(req.Offers) > 0
-	taken = map[int]string{}
+	if i := slices.IndexFunc(req.Offers, func(o *engine.Offer) bool { return o != nil }); i >= 0 {
+		r.noteClaim(call.Caller, req.Offers[i].Claim)
+	}
 	asked := make([]engine.Asked, len(req.Files))
 	for i, file := range req.Files {
 		asked[i].File = file
@@ -89,12 +89,7 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 				r.refuse(call, file, asked[i].Declined)
 			}
 		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {
-			if err := r.checkSender(file, sender, req.Offers[i]); err != nil {
-				taken[i] = err.Error()
-				r.apply(func() { r.engine.Refuse(file, taken[i]) })
-			} else {
-				asked[i].Offer = req.Offers[i]
-			}
+			asked[i].Offer = req.Offers[i]
 		}
 	}
 	r.apply(func() {
@@ -106,7 +101,7 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 			r.updated[q] = updated
 		}
 	})
-	return q, taken, err
+	return q, err
 }
 
 // inspect looks for a file on the disk.

@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
-	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
@@ -21,23 +20,10 @@ import (
 // admits. The Content stores no files until NewReceiver is called.
 func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
-// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication, and its sender
-// may replace what is there.
+// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
-	err := r.checkArrival(ctx, a)
-	// Retries would only delay the end of a single run, whereas a standing offer waits for the name to become free.
-	if errors.Is(err, engine.ErrOtherSender) && !slices.Contains(a.Groups, StandingGroup) {
-		return errtext.New(err.Error(), err, verdict.ErrFinal)
-	}
-	return err
-}
-
-func (r *Receiver) checkArrival(ctx context.Context, a *hooks.Arrival) error {
 	file := engine.File(a.File)
 	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
-	if a.IsDeletion {
-		return r.checkDeletion(ctx, a)
-	}
 	if file.SHA256 == engine.NoContent {
 		return r.admitRemoval(ctx, a, from)
 	}
@@ -45,9 +31,6 @@ func (r *Receiver) checkArrival(ctx context.Context, a *hooks.Arrival) error {
 	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
 	if !isAdmitted {
 		offer, err := r.fetchOffer(ctx, a)
-		if err == nil {
-			err = r.checkSender(file, from, offer)
-		}
 		if err != nil {
 			return err
 		}
@@ -59,8 +42,8 @@ func (r *Receiver) checkArrival(ctx context.Context, a *hooks.Arrival) error {
 			return errtext.New(err.Error(), err, filemq.ErrDeclined)
 		}
 	}
-	if err := r.checkAdmitted(ctx, a, from); err != nil || !a.IsCommit {
-		return err
+	if !a.IsCommit {
+		return nil
 	}
 	return r.persist()
 }

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -38,11 +39,14 @@ type ledgerFile struct {
 
 func newOrigin() string { return rand.Text()[:originLength] }
 
-// sender returns engine.Claim.Sender, or "" before the first update.
-func (f *ledgerFile) sender() string {
-	if f.inMemory != nil && f.last.Origin == "" {
-		return engine.UnknownSender
+// Origin returns the ID by which receivers without security know the user, or "" if it cannot be stored. dir
+// contains the ledger, and is empty for the default. log may be nil.
+func Origin(ctx context.Context, dir string, log *slog.Logger) string {
+	f := ledgerFile{dir: dir, log: cmp.Or(log, slog.New(slog.DiscardHandler))}
+	if stored, err := f.peek(); err == nil && len(stored.Origin) == originLength {
+		return stored.Sender()
 	}
+	_ = f.updateFile(ctx, func(*engine.Ledger) {}) // A publication reports the error.
 	return f.last.Sender()
 }
 

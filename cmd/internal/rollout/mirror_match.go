@@ -57,14 +57,10 @@ func (r *Receiver) serveMatches(ctx context.Context, tree hooks.MirroredTree, re
 	if !ok {
 		return nil, service.Fail(codeMalformed, "the list of originals is malformed or too long")
 	}
-	matches, adopted, err := tree.Match(ctx, originals, req.IsLast)
+	matches, _, err := tree.Match(ctx, originals, req.IsLast)
 	if err != nil {
 		return nil, mirrorFailure(ctx, err)
 	}
-	for _, name := range adopted { // It is no longer its previous sender's.
-		r.apply(func() { r.engine.SetOwner(engine.File{Group: req.Group, Name: req.Top + "/" + name}, nil) })
-	}
-	r.persistOrWarn()
 	return matches, nil
 }
 

@@ -56,7 +56,8 @@ type Publisher struct {
 	ctx       context.Context // canceled by stop
 	work      sync.WaitGroup
 	recorders RecorderRule
-	learned   chan struct{} // signaled when there is something to store
+	learned   chan struct{}       // signaled when there is something to store
+	claim     func() engine.Claim // its first call reads the ledger
 
 	turn   chan struct{} // holds a value while the ledger is in use
 	ledger ledgerFile    // guarded by turn
@@ -69,7 +70,6 @@ type Publisher struct {
 
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
-	claim        engine.Claim                 // guarded by mu; set with the first publication
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
 	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
@@ -96,6 +96,9 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
+	p.claim = sync.OnceValue(func() engine.Claim {
+		return engine.Claim{Sender: cmp.Or(Origin(p.ctx, how.Dir, how.Logger), engine.UnknownSender), TakesOver: how.TakesOver}
+	})
 	p.service, err = m.Serve(access.ResultsService, p.serveOffer, hooks.LayerEndpoint, service.Parallel(maxQueries))
 	if err != nil {
 		p.stop()
@@ -166,7 +169,6 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 		next[f] = &publication{LedgerEntry: e, issued: time.Now()}
 	}
 	p.publications = next
-	p.claim = engine.Claim{Sender: p.ledger.sender(), TakesOver: p.TakesOver}
 	p.mu.Unlock()
 	if len(unlabeled) > 0 {
 		p.ledger.log.Warn("a changed file is sent without a label, because --label names its earlier version; restart publish with a new --label",
@@ -192,7 +194,11 @@ func (p *Publisher) freshWindow() time.Duration {
 
 // offers returns the offer of each file, or nil for a version that is no longer published.
 func (p *Publisher) offers(files []engine.File) []*engine.Offer {
+	if len(files) == 0 {
+		return nil // The claim would create the ledger.
+	}
 	window := p.freshWindow()
+	claim := p.claim()
 	offers := make([]*engine.Offer, len(files))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -202,7 +208,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 				pub.Fresh = false
 			}
 			offers[i] = new(pub.Offer)
-			offers[i].Claim = p.claim
+			offers[i].Claim = claim
 		}
 	}
 	return offers
@@ -234,7 +240,7 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 		return p.serveStanding(ctx, call, req.Known)
 	}
 	if req.Sender {
-		return p.serveClaim(ctx)
+		return json.Marshal(p.claim())
 	}
 	files := []engine.File{req.File}
 	if !hasRole(p.node, call.CallerKey, p.Role) {

@@ -49,8 +49,8 @@ type Receiver struct {
 	from        []string // content.Options.From
 	versionFile versionFile
 	reports     reports
-	keepsOwners bool // a file must not be replaced or deleted by another origin than its own
-	claims      claims
+	claims      sync.Map // the engine.Claim of each connected publisher that has made one, by zyre.ID
+	stopClaims  func()   // ends the calls of forgetClaim
 
 	// These are nil without a command.
 	command *Command
@@ -77,7 +77,6 @@ type Receiver struct {
 // Receiving contains the optional settings of a Receiver.
 type Receiving struct {
 	From        []string // content.Options.From
-	Overwrite   bool     // content.Options.Overwrite
 	VersionFile string   // its first line is the version that the device is running
 }
 
@@ -99,11 +98,6 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		recorders:   RecorderRule{Guard: hooks.Guard(m.Node())},
 		from:        how.From,
 		versionFile: versionFile{path: how.VersionFile},
-		keepsOwners: keepsOwners(m.Node(), command, &how),
-		claims:      claims{byPeer: map[zyre.ID]*engine.Offer{}},
-	}
-	if r.keepsOwners {
-		r.engine.KeepOwners()
 	}
 	if command != nil {
 		r.command = command
@@ -127,7 +121,8 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())
 	}
-	r.claims.stop = r.node.Observe(zyre.Observer{Event: r.claims.notePeer})
+	r.stopClaims = r.node.Observe(zyre.Observer{Event: r.forgetClaim})
+	inbox.SetClaims(r.claimOf)
 	inbox.SetGate(r.admit, r.outcome)
 	return r, nil
 }
@@ -238,7 +233,7 @@ func (r *Receiver) Close(ctx context.Context) error {
 	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+lookup.ConnectTime(r.node))
 	defer cancel()
 	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
-	r.claims.stop()
+	r.stopClaims()
 	r.persistOrWarn()
 	return r.closeFiles()
 }

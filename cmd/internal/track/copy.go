@@ -302,7 +302,7 @@ type trackedPartial struct {
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	c := p.to
-	got, err := c.receipts.Commit(c.context(ctx), p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := c.receipts.Commit(c.context(ctx), p.Partial, c.withParents(is), fileguard.Receipt{}, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if isFree {
 			return filemq.SHA256{}, nil
 		}

@@ -24,7 +24,7 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 		r.Command.Supervisor = execute.NewSupervisor()
 		defer r.Command.Supervisor.Close()
 	}
-	how := rollout.Receiving{From: opt.From, Overwrite: opt.Overwrite, VersionFile: r.VersionFile}
+	how := rollout.Receiving{From: opt.From, VersionFile: r.VersionFile}
 	results, err := rollout.NewReceiver(m, c, r.Command, cmp.Or(opt.Logger, slog.New(slog.DiscardHandler)), how)
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)

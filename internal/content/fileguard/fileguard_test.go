@@ -91,7 +91,7 @@ func TestCommitKeepsTheReceiptValidAtEveryStep(t *testing.T) {
 			during = s.Get("file")
 			return c.stored, c.failure
 		}}
-		got, err := s.Commit(t.Context(), p, is, "bob", func(filemq.SHA256, bool) (filemq.SHA256, error) { return c.present, c.refusal })
+		got, err := s.Commit(t.Context(), p, is, Receipt{Sender: "bob"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return c.present, c.refusal })
 		if got.Path != c.stored.Path || errors.Is(err, errTest) != (c.refusal != nil || c.failure != nil) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}

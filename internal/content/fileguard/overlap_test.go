@@ -24,7 +24,7 @@ func (meanwhile slowPartial) Commit(ctx context.Context, is engine.Entry) (engin
 
 func commitVersion(ctx context.Context, s *Receipts, version byte, meanwhile slowPartial) error {
 	is := engine.Entry{Path: "file", SHA256: engine.SHA256{version}}
-	_, err := s.Commit(ctx, meanwhile, is, "ann", func(engine.SHA256, bool) (engine.SHA256, error) { return engine.SHA256{}, nil })
+	_, err := s.Commit(ctx, meanwhile, is, Receipt{Sender: "ann"}, func(engine.SHA256, bool) (engine.SHA256, error) { return engine.SHA256{}, nil })
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
@@ -19,6 +20,8 @@ type Receipt struct {
 	// Sender is the key or the name of a node. It is empty in a directory with a single source, and for
 	// a file of the local user that a sender has published too.
 	Sender string `json:"sender,omitempty"`
+	// Origin identifies a Sender that is not a key. It is UnknownSender if that has none, and empty before ImportOrigins.
+	Origin string `json:"origin,omitempty"`
 	// SHA256 is the digest of the content in hex, or all zeros if it is unknown.
 	SHA256 string `json:"sha256,omitempty"`
 	// Before is the digest of the version that is being replaced. A crash may leave either one.
@@ -31,6 +34,14 @@ type Receipt struct {
 
 // Key implements appendfile.Record.
 func (r Receipt) Key() string { return r.Name }
+
+// From returns who has delivered the file.
+func (r Receipt) From() tree.Sender {
+	if r.Origin == UnknownSender {
+		return tree.Sender{ID: r.Sender}
+	}
+	return tree.Sender{ID: r.Sender, Origin: r.Origin}
+}
 
 // IsTombstone reports whether the name is free: nothing was delivered, or it was deleted since.
 func (r Receipt) IsTombstone() bool { return r.Sender == "" && r.SHA256 == "" }

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 )
 
-// UnknownSender is the sender in a receipt that Recover has rebuilt. It is neither a key nor a name.
+// UnknownSender is the sender in a receipt that Recover has rebuilt, and the origin of a sender that has none.
 const UnknownSender = "unknown"
 
 // A delivery is the part of a line of roll-out results that shows what was delivered.
@@ -39,7 +39,7 @@ func (s *Receipts) Recover(ctx context.Context, results string) (names []string,
 		if r.Sender == "" {
 			r.Sender = UnknownSender
 		}
-		rebuilt = append(rebuilt, Receipt{Name: d.Name, Sender: r.Sender, SHA256: digest.String()})
+		rebuilt = append(rebuilt, Receipt{Name: d.Name, Sender: r.Sender, Origin: r.Origin, SHA256: digest.String()})
 		names = append(names, d.Name)
 	}
 	return names, s.Put(rebuilt...)

@@ -23,7 +23,7 @@ var (
 //
 //   - It may replace or delete a file only if a receipt shows that the file is its own, and that the
 //     content is as it was delivered. A missing receipt is not permission.
-//   - A file that has the right content counts as delivered, and keeps its owner.
+//   - A file that has the right content counts as delivered, and keeps its owner, except with TakesOver.
 //   - It may remove its own files and directories to create an entry of the other kind.
 //
 // The caller checks that the sender may publish the names.
@@ -31,8 +31,10 @@ type Rule struct {
 	*Receipts
 	// AwaitFlushed is filestore.Store.AwaitFlushed of the directory's store.
 	AwaitFlushed func(names ...string) error
-	// Sender is that of new receipts. It is empty in a directory with a single source.
-	Sender string
+	// Sender and Origin are those of new receipts. They are empty in a directory with a single source.
+	Sender, Origin string
+	// TakesOver gives the sender each identical file that it could replace.
+	TakesOver bool
 	// Owns reports whether the receipt of a name counts as the sender's. If it is nil, any receipt does.
 	Owns func(name string) bool
 	// Overwrite lets the sender replace and delete its files even if they were modified.
@@ -107,15 +109,17 @@ func (r Rule) Confirm(ctx context.Context, name string, want engine.SHA256, dige
 // keptReceipt returns the receipt of a file that was found with the right content. In an inbox, a file of
 // the user gets one without a sender, so that the result of its command survives a restart.
 func (r Rule) keptReceipt(old Receipt, content engine.SHA256) Receipt {
-	next := Receipt{Name: old.Name, Sender: old.Sender, SHA256: content.String()}
+	next := Receipt{Name: old.Name, Sender: old.Sender, Origin: old.Origin, SHA256: content.String()}
 	isOwn := r.owns(old.Name)
 	switch {
 	case r.Sender == "" && old.Digest().IsZero(): // In a mirror, that would make it a copy.
 		return old
-	case isOwn && old.Sender == UnknownSender:
+	case isOwn && (old.Sender == UnknownSender || r.TakesOver):
 		next.Sender = r.Sender
+		next.Origin = r.Origin
 	case !isOwn && !r.Overwrite && !old.Covers(content): // The user's change stays protected from the owner.
 		next.Sender = ""
+		next.Origin = ""
 	}
 	if next.Sender == old.Sender {
 		next.Mirror = old.Mirror

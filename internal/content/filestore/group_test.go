@@ -46,7 +46,7 @@ func (g *testGroup) add(ctx context.Context, name string, receipts *fileguard.Re
 		if receipts == nil {
 			_, err = p.Commit(ctx, is)
 		} else {
-			_, err = receipts.Commit(ctx, p, is, "ann", func(filemq.SHA256, bool) (filemq.SHA256, error) { return filemq.SHA256{}, nil })
+			_, err = receipts.Commit(ctx, p, is, fileguard.Receipt{Sender: "ann"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return filemq.SHA256{}, nil })
 		}
 		g.results.Store(name, err)
 	})

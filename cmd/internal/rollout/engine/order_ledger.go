@@ -84,6 +84,9 @@ type Ledger struct {
 	First string `json:"first,omitempty"`
 }
 
+// Sender returns the ID of the ledger's user. Unlike the origin, it never changes.
+func (l *Ledger) Sender() string { return cmp.Or(l.First, l.Origin) }
+
 // Issue returns the publication for each request. New publications have Fresh set.
 // The caller must store the ledger before it offers them.
 func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {

@@ -51,8 +51,6 @@ type Record struct {
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
 	Source
-	// Owner is the sender of the file in the inbox, unless that is the origin of the publication: see owner.
-	Owner string `json:"owner,omitempty"`
 	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
 	Past string `json:"past,omitempty"`
 	Time int64  `json:"time,omitempty"` // when the content was accepted, in Unix seconds; only for display
@@ -178,7 +176,6 @@ func (r Record) replaced(digest string, from Source) Record {
 	r.Earlier = joinLast(r.publications(), maxPast)
 	r.SHA256 = digest
 	r.Since = ""
-	r.Owner = ""
 	r.Refusal = Refusal{}
 	r.Source = from
 	return r

@@ -132,3 +132,24 @@ func (o *Offer) IsValid() bool {
 	_, number := o.Stamp.parse()
 	return number > 0 && o.After.IsValid() && o.Only.isValid() && o.Claim.IsValid()
 }
+
+// UnknownSender is the Claim.Sender of a publisher that cannot store its ledger, and so has a new origin in each run.
+const UnknownSender = "unknown"
+
+// A Claim says who publishes. It prevents a slip, such as two people sending a report.pdf, and does not
+// authenticate. A ledger does not store it.
+type Claim struct {
+	Sender    string `json:"sender,omitempty"` // see Ledger.Sender
+	TakesOver bool   `json:"force,omitempty"`  // the user wants to replace the files of other senders
+}
+
+// IsValid reports whether a claim from a peer is within the size limit.
+func (c Claim) IsValid() bool { return len(c.Sender) <= maxStamp }
+
+// Origin returns the sender, or "" if it is unknown.
+func (c Claim) Origin() string {
+	if c.Sender == UnknownSender {
+		return ""
+	}
+	return c.Sender
+}

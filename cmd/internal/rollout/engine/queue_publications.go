@@ -79,9 +79,6 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 	if offer != nil && offer.Stamp == next.Stamp { // not an outdated offer of the same content
 		next.Labels = next.Labels.with(f.SHA256, offer.Label)
 	}
-	if e.keepsOwners && !old.IsTombstone() {
-		next = next.withOwner(old.owner()) // until the file has arrived
-	}
 	e.expect(f, from, old, &next)
 	e.setRecord(next)
 	return nil

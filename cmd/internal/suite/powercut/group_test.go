@@ -77,7 +77,7 @@ func (d *delivery) start(c *card, store *filestore.Store, receipts *fileguard.Re
 	for i, p := range parts {
 		commits.Go(func() {
 			is := filemq.Entry{Path: nameInGroup(i), Size: filemq.Unknown}
-			_, err := receipts.Commit(ctx, p, is, "office", func(next filemq.SHA256, _ bool) (filemq.SHA256, error) {
+			_, err := receipts.Commit(ctx, p, is, fileguard.Receipt{Sender: "office"}, func(next filemq.SHA256, _ bool) (filemq.SHA256, error) {
 				return fileguard.Rule{Receipts: receipts}.Check(ctx, is.Path, next, receipts.ReadDigest)
 			})
 			if err != nil {

@@ -19,7 +19,7 @@ import (
 func (b *inbox) rule() fileguard.Rule {
 	return fileguard.Rule{
 		Receipts: b.senders.Receipts, AwaitFlushed: b.Store.AwaitFlushed,
-		Sender: b.sender, Origin: b.receiptFor("").Origin, TakesOver: b.rights.claim().Force, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
+		Sender: b.sender, Origin: b.receiptFor("").Origin, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
 	}
 }
 
@@ -64,7 +64,9 @@ func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (b
 	if isUnsupported || b.isFree(name) || !b.mayCompare(name) {
 		return false, nil
 	}
-	isThere, err := b.rule().Confirm(ctx, name, want, b.quickDigest(want))
+	rule := b.rule()
+	rule.TakesOver = b.takesOver(name)
+	isThere, err := rule.Confirm(ctx, name, want, b.quickDigest(want))
 	if !isThere {
 		return false, err
 	}

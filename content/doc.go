@@ -22,21 +22,24 @@
 // content counts as delivered, and keeps its owner. A sender can replace its file with a directory, and
 // a directory with a file if everything in it is its own.
 //
-// On a secure mesh, a sender is identified by its key. Without security, it is identified by its node
-// name, which can change when the node restarts. In that case, ownership is enforced only while the
-// owner is connected: after the owner has left, the next sender to publish the file name becomes its
-// owner. The file .senders in the inbox records the senders and what they have delivered.
+// On a secure mesh, a sender is identified by its key. With a roster, another member may take over its
+// file once that key has left the roster, or if the inbox has Options.Overwrite. Without a roster, only
+// the first key can.
+//
+// Without security, a sender is identified by its node name, which can change when the node restarts.
+// In that case, ownership is enforced only while the owner is connected: after the owner has left, the
+// next sender to publish the file name becomes its owner. The file .senders in the inbox records the
+// senders and what they have delivered.
 //
 // # Permissions
 //
 // With a roster (see package roster), a receiver accepts a file only from a member that is allowed to
-// publish the file's name. The group prefix (@G/) is ignored in this check. Such a member may also
-// replace or retract another member's file. The receiver checks the permission before the transfer,
-// and again before it gives the file its final name. When the rules change, the receiver requests
-// rejected files again.
+// publish the file's name. The group prefix (@G/) is ignored in this check. The receiver checks the
+// permission before the transfer, and again before it gives the file its final name. When the rules
+// change, the receiver requests rejected files again.
 //
-// If two members publish the same name, receivers keep the version of the member that most recently
-// connected or changed its file. A rule change stops the transfers that it denies.
+// If two members publish the same name, a receiver with Options.Overwrite keeps the version of the member
+// that most recently connected or changed its file. A rule change stops the transfers that it denies.
 //
 // Attachments sent between "zyre chat" users need no rule, but "zyre receive" accepts an attachment
 // only if its sender has the publish permission.

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
-	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
@@ -61,10 +60,8 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 // set, or a single run must report it.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	_ = b.rights.identify(ctx) // Each change asks again, and reports the error.
-	claim, hasCommand := b.rights.claim(), b.rights.c.gate.hasCommand()
 	// A command's own results cover its files.
-	hidesModified := b.rights.c.opt.Overwrite || (claim.IsSingleRun && !hasCommand)
-	takesOver := claim.Force && !hasCommand
+	hidesModified := b.rights.c.opt.Overwrite || (b.rights.claim().IsSingleRun && !b.rights.c.gate.hasCommand())
 	// These are read in the order in which a version passes through them, so that it is in one of the lists.
 	arriving := b.rights.c.departures.pending()
 	for name, next := range b.incoming.versions() {
@@ -92,8 +89,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 			e = filemq.Entry{SHA256: r.Digest()}
 			isUnchanged = false
 		}
-		isTakenOver := takesOver && b.rights.owner(b.groupDir+path) == tree.Yielded
-		if isTakenOver || (hidesModified && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path)) {
+		if b.takesOver(b.groupDir+path) || (hidesModified && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path)) {
 			e = filemq.Entry{} // The sender then announces its version.
 		}
 		e.Path = path

@@ -24,9 +24,10 @@ type Options struct {
 	// Room limits the storage that received files may use in Inbox.
 	Room dirstore.Room
 	// Overwrite lets a sender replace or delete its files even if they were modified in Inbox. No
-	// backup is kept, and publishing the same version again restores a modified file. Symbolic
-	// links, directories and other senders' files are still protected. If Overwrite is false, a
-	// modified file is kept, and the update or deletion is reported as a Failed event.
+	// backup is kept, and publishing the same version again restores a modified file. With a
+	// roster, it also lets members replace and delete each other's files. Symbolic links, directories
+	// and your own files are still protected. If Overwrite is false, a modified file is kept, and the
+	// update or deletion is reported as a Failed event.
 	Overwrite bool
 	// Outbox is a directory whose files are published to all peers for as long as they are in it.
 	// Files in its subdirectory @G are published to the group G. If Outbox is empty, files are

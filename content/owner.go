@@ -79,6 +79,12 @@ func (b *inbox) ownsWithForce(name string) bool {
 	return tree.MayReplace(b.rights.ownerWith(name, hasFlag), false, false)
 }
 
+// takesOver reports whether the sender gets another's file even if it has the same content. That would only repeat
+// the transfer at a receiver with a command, where every sender may replace it.
+func (b *inbox) takesOver(name string) bool {
+	return b.rights.claim().Force && !b.rights.c.gate.hasCommand() && b.rights.owner(name) == tree.Yielded
+}
+
 // receiptFor returns a receipt with only a name and the identity of the sender.
 func (b *inbox) receiptFor(name string) fileguard.Receipt {
 	r := fileguard.Receipt{Name: name, Sender: b.sender}

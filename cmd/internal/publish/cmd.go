@@ -46,7 +46,8 @@ has mirrored.
 --mirror --check changes nothing. Both ends read every file, and the command
 lists what differs. It exits with 0 only if nothing does.
 
-Without a roster, a receiver refuses to replace another sender's file. A mirror
+A receiver refuses to replace another sender's file, unless it has --overwrite
+or an install command, or that sender has left the roster. A mirror
 refuses to delete most of a copy that came from another directory or machine.
 --force overrides both, but gives no right that a secure mesh denies.
 
@@ -55,6 +56,7 @@ The main reasons for exit code 1 are:
   - A file reached no receiver, or an install command failed.
   - A receiver failed, or left without a file. One that declines does not count,
     nor does one that --expect, --role or --to has not selected.
+  - A receiver's copy was modified, or belongs to another sender.
   - A selected receiver has not confirmed the files.
   - A file could not be sent, for example because it is unreadable.
 

@@ -139,10 +139,8 @@ func TestManyFilesAreVerified(t *testing.T) {
 			other := s.start("other", "receive DIR")
 			p.wantExit(t, 1, "rejected run/f5", "changed here")
 			other.wantText(t, "run/", false)
-		case isExpected:
-			p.wantExit(t, 1, "run/f5", "changed here")
 		default:
-			p.wantExit(t, 0, "8 had it already")
+			p.wantExit(t, 1, "run/f5", "changed here")
 		}
 	})
 }

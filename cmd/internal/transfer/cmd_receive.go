@@ -20,8 +20,8 @@ import (
 
 const receiveHelp = `Receive the files that peers publish into DIR, or into DIR/@GROUP for a --group.
 A file appears when it is complete and verified. Its publisher can replace or
-delete it. Without security, so can another publisher that passes --force, or
-any other if you pass --overwrite, --from or COMMAND.
+delete it. So can another publisher that passes --force, or any other if you
+pass --overwrite or COMMAND, except in a secure mesh without a roster.
 
 Your own files and modified copies are protected. With --overwrite, publishers
 can replace or delete modified copies without a backup, and a mirror can move
@@ -119,7 +119,7 @@ func NewReceive() *cobra.Command {
 	}
 	r.addFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
-	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally, or came from another publisher")
 	cmd.Flags().BoolVar(&keeps.Preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
 	cmd.Flags().BoolVar(&keeps.Archive, "archive", false, "accept hidden files and symbolic links, store zeros as holes, and follow changed times; implies --preserve")
 	bounds.Add(cmd.Flags())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // Fetcher is a Store that can download large files itself, instead of receiving them over the
@@ -114,7 +115,7 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 			break
 		}
 	}
-	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Err: err, Never: isFinal(err)}
+	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Err: err, Never: isFinal(err), IsFailure: errors.Is(err, verdict.ErrFinal)}
 	in.Ended = f.ended && err != nil
 	in.Plain = errors.Is(err, ErrPieces)
 	k.c.step(in)

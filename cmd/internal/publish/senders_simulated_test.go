@@ -63,6 +63,17 @@ func TestAnotherSendersFileIsReplacedOnlyWithForce(t *testing.T) {
 	})
 }
 
+func TestTheRefusalOfALargeFileReachesItsSender(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		u := newUsers(s)
+		s.start("nas", "receive DIR")
+		s.write("f", strings.Repeat("a", 4<<20))
+		u.run("ann", "publish SRC").wantExit(t, 0)
+		s.write("f", strings.Repeat("b", 4<<20))
+		u.run("bob", "publish SRC").wantExit(t, 1, "replace it with zyre publish --force")
+	})
+}
+
 func TestOverwriteButNotFromLetsSendersReplaceEachOthersFiles(t *testing.T) {
 	for flags, want := range map[string]struct {
 		code int

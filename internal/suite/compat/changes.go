@@ -21,4 +21,6 @@ type change struct {
 var changes = []change{
 	// Only 0.9.0 read the flags of a chat's stored contacts.
 	{EnvAndFields, []string{"json cmd: flags guest guests host key member name node seen"}, "Bring every node to 0.10.0 first"},
+	// The owner of a file has moved from the roll-out records to its receipt.
+	{EnvAndFields, []string{"json cmd: directory earlier file owner process runs seen sender sha256 since time"}, "no longer lets one sender replace"},
 }

@@ -115,7 +115,7 @@ func (b *Box) Receive(name string, h Handler) error {
 		return fmt.Errorf("letters for %s: the handler must not be nil", name)
 	}
 	deliver := func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) }
-	s, err := b.mesh.Serve(name, deliver, hooks.LayerEndpoint, keysPerMember)
+	s, err := b.mesh.Serve(name, deliver, keysPerMember)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -23,7 +24,7 @@ const (
 	lingerRoundTrips = 2
 	minLinger        = 10 * time.Millisecond
 	maxLinger        = 4 * time.Second
-	// memberLinger limits the wait for a peer that has only synchronized maps, and is unlikely to have a call in flight.
+	// memberLinger limits the wait for a peer that has only synchronized maps, or has not entered, and is unlikely to have a call in flight.
 	memberLinger = time.Second
 	// lateLinger limits the part of the wait that Node.Shutdown keeps after its context has ended.
 	lateLinger = 200 * time.Millisecond
@@ -244,19 +245,19 @@ func (m *Mesh) leaveStandIn() {
 //
 // go-zyre callers acknowledge the change. Third-party callers are given a few round trips.
 func (m *Mesh) linger() {
-	var longest time.Duration
-	for _, p := range m.node.Peers() {
-		longest = max(longest, p.RTT)
-	}
-	trips := minLinger + lingerRoundTrips*longest
 	m.mu.Lock()
 	left := m.leftAt
-	if m.isStopping { // Endpoints may stay in their groups until the time for Shutdown is up.
-		defer func() { _ = clock.Sleep(m.sending, time.Until(left.Add(min(trips, lateLinger)))) }()
-	}
+	isStopping := m.isStopping
 	m.mu.Unlock()
 	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
 	defer cancel()
+	for ctx.Err() == nil && slices.ContainsFunc(hooks.Of(m.node).Discovery(false).Pending, isConnecting) {
+		_ = clock.Sleep(ctx, minLinger)
+	}
+	trips := minLinger + lingerRoundTrips*hooks.Of(m.node).LongestRTT()
+	if isStopping { // Endpoints may stay in their groups until the time for Shutdown is up.
+		defer func() { _ = clock.Sleep(m.sending, time.Until(left.Add(min(trips, lateLinger)))) }()
+	}
 	if ctx.Err() != nil {
 		return
 	}
@@ -268,12 +269,12 @@ func (m *Mesh) linger() {
 	defer cancelBrief()
 	m.waitUntil(brief, m.pacer.Synced)
 	m.waitUntil(ctx, m.pacer.CallersSynced)
-	timer := time.NewTimer(time.Until(left.Add(trips)))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
+	_ = clock.Sleep(ctx, time.Until(left.Add(trips)))
+}
+
+// isConnecting reports whether a node is about to enter. It can call as soon as it has this node's HELLO.
+func isConnecting(p hooks.Pending) bool {
+	return !p.HasRefused && p.Silence < memberLinger
 }
 
 // forceClose cancels running calls, and waits until the Mesh is detached. It reports whether a call was aborted.

@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -49,11 +48,10 @@ func causeOf(err error, f *Failure) failureCause {
 func (x *execution) noteInterruption(cause failureCause) {
 	m := x.mesh
 	s := x.service
-	isShuttingDown := hooks.LayersOf(m.node).IsClosing.Load()
-	x.engineRun.WasInterrupted = cause == programEnded || s.isClosing || isShuttingDown
+	x.engineRun.WasInterrupted = cause == programEnded || s.isClosing || m.isStopping
 
 	// Until Shutdown has passed the endpoint, it has closed only what was opened later.
-	wasOpenedLater := cause == layerClosed && isShuttingDown && s.isOffered()
+	wasOpenedLater := cause == layerClosed && m.isStopping && s.isOffered()
 	if wasOpenedLater && s.isApplication() && !m.hasExplainedOrder {
 		m.hasExplainedOrder = true
 		m.mu.Unlock()

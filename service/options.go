@@ -33,7 +33,7 @@ func (o callOptions) with(opts []CallOption) callOptions {
 
 // Idempotent declares that it is safe to run the call more than once. If the instance disconnects, the
 // call is then retried on another instance. It is also retried if its handler is canceled because the service
-// or node closes, provided that another instance is known.
+// or node closes. If there is no other instance, it waits for the next one.
 //
 // The call does not wait for a dead host to expire. Once its instance has failed a PING (see zyre.Silent),
 // it is also sent to another instance, if there is one. The first success cancels the other attempt, and a
@@ -71,8 +71,8 @@ func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 // runs the handler again.
 //
 // Each instance remembers only the keys that it has received, and only in memory. A Mesh sends a retry to the
-// instance that received the key, even if its endpoint has closed. A retry from another node, or after
-// the caller's restart, must select that instance with [To].
+// instance that received the key, even if its endpoint has closed. It moves on if that instance refuses it
+// without knowing the key. A retry from another node, or after the caller's restart, must select that instance with [To].
 //
 // Once that instance has exited or closed its Mesh, a retry runs again on another one. If that would do harm,
 // store Request.Key in the same transaction as the call's effect, where all instances can check it.

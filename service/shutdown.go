@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// isApplication reports whether the application offers the endpoint, as opposed to a layer.
+// isApplication reports whether the application offers the endpoint, as opposed to a layer. Those for letters count too.
 func (s *Service) isApplication() bool {
 	switch s.name[:strings.Index(s.name, "/")+1] {
 	case naming.MapService, naming.LeaseService, naming.ChatService:
@@ -33,13 +33,42 @@ func (s *Service) isOffered() bool { return slices.Contains(s.group.own, s) }
 // directly or through other nodes. Each is sealed when the others no longer need it, and then serves only nested
 // calls and known keys. They close before the next layer does, because their handlers may use it.
 type shutdown struct {
-	isStopping        bool // Shutdown has reached an endpoint of the application
+	isStopping        bool // Shutdown has begun, and the node has announced that
 	stoppingAt        mono.Time
+	deadline          mono.Time  // when Shutdown will abort a layer, or mono.Never
 	reached           []*Service // the adjacent endpoints that it is waiting for, newest first
 	reachedAt         mono.Time
 	runsEnd           mono.Time // when the calls that it has found running there are interrupted; mono.Never afterwards
 	sealed            []*Service
 	hasExplainedOrder bool // the warning about a layer that closes before its handlers was logged
+}
+
+// beginShutdown implements hooks.Layer.Stopping. Only the first call announces the shutdown.
+func (m *Mesh) beginShutdown(deadline time.Time) {
+	m.mu.Lock()
+	isFirst := !m.isStopping && len(m.services) > 0
+	if isFirst {
+		m.isStopping = true
+		m.stoppingAt = m.clock.Now()
+		m.markRuns()
+		m.engine.SetStopping(m.node.ID(), true)
+	}
+	if !deadline.IsZero() {
+		m.deadline = m.deadline.Min(m.clock.At(deadline))
+	}
+	m.perform()
+	m.mu.Unlock()
+	if isFirst {
+		_ = m.node.Join(naming.StoppingGroup) // Without it, callers move on when each endpoint closes.
+		go m.sealInTime()
+	}
+}
+
+// markRuns marks the application's handlers that are running now. The caller must hold mu.
+func (m *Mesh) markRuns() {
+	for _, s := range m.applicationEndpoints() {
+		s.offer.MarkRuns()
+	}
 }
 
 // shutDown is called when Node.Shutdown reaches an endpoint. It also closes the adjacent older ones.
@@ -48,25 +77,14 @@ func (s *Service) shutDown(ctx context.Context) error {
 		return s.Close(ctx)
 	}
 	m := s.mesh
+	m.beginShutdown(time.Time{}) // The first endpoint may be newer than the call of Shutdown.
 	m.mu.Lock()
 	if err := s.shutdownErr; err != nil {
 		m.mu.Unlock()
 		return err
 	}
-	isFirst := !m.isStopping
-	if isFirst {
-		m.isStopping = true
-		m.stoppingAt = m.clock.Now()
-		for _, other := range m.applicationEndpoints() {
-			other.offer.MarkRuns()
-		}
-	}
 	older := m.reach(s)
 	m.mu.Unlock()
-	if isFirst {
-		_ = m.node.Join(naming.StoppingGroup) // Without it, callers move on when each endpoint closes.
-		go m.sealInTime(ctx)
-	}
 	isUnfinished := func(s *Service) bool { return s.isOffered() && (!s.isClosing || m.engine.HasOuterCalls(s.offer)) }
 	m.waitUntil(ctx, func() bool { return !slices.ContainsFunc(m.reached, isUnfinished) })
 	err := s.Close(ctx)
@@ -83,8 +101,8 @@ func (s *Service) shutDown(ctx context.Context) error {
 // reach begins to stop newest and the endpoints directly below it, and returns the latter. The caller must hold mu.
 func (m *Mesh) reach(newest *Service) (older []*Service) {
 	endpoints := m.applicationEndpoints()
+	m.markRuns()
 	for s := newest; ; {
-		s.offer.MarkRuns()
 		next := hooks.LayersOf(m.node).Below(s.layer)
 		i := slices.IndexFunc(endpoints, func(other *Service) bool { return other.layer == next })
 		if i < 0 {
@@ -100,19 +118,15 @@ func (m *Mesh) reach(newest *Service) (older []*Service) {
 	return older
 }
 
-// sealInTime seals each endpoint of the application when that is due, until the Mesh ends. It uses only the deadline of ctx.
-func (m *Mesh) sealInTime(ctx context.Context) {
-	deadline := mono.Never
-	if at, ok := ctx.Deadline(); ok {
-		deadline = m.clock.At(at)
-	}
+// sealInTime seals each endpoint of the application when that is due, until the Mesh ends.
+func (m *Mesh) sealInTime() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
 		m.mu.Lock()
 		changed := m.changed.Next()
 		now := m.clock.Now()
-		services, next := m.sealDue(now, deadline)
+		services, next := m.sealDue(now)
 		m.mu.Unlock()
 		for _, name := range services {
 			_ = m.announce(name) // It fails only if the node has closed, which also ends its groups.
@@ -121,8 +135,6 @@ func (m *Mesh) sealInTime(ctx context.Context) {
 		select {
 		case <-changed:
 		case <-timer.C:
-		case at := <-hooks.LayersOf(m.node).GraceEnd:
-			deadline = deadline.Min(m.clock.At(at))
 		case <-m.ctx.Done():
 			return
 		}
@@ -131,7 +143,7 @@ func (m *Mesh) sealInTime(ctx context.Context) {
 
 // sealDue seals the endpoints whose time has come. It returns their services, and when the next one is due. The
 // caller must hold mu.
-func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Time) {
+func (m *Mesh) sealDue(now mono.Time) (services []string, next mono.Time) {
 	next = m.interruptLateRuns(now)
 	endpoints := m.applicationEndpoints()
 	for _, s := range endpoints {
@@ -139,7 +151,7 @@ func (m *Mesh) sealDue(now, deadline mono.Time) (services []string, next mono.Ti
 			continue
 		}
 		mayBeNeeded := slices.ContainsFunc(endpoints, func(other *Service) bool { return other != s && other.offer.HasMarkedRuns() })
-		if at := s.sealTime(now, s.lastChance(deadline, mayBeNeeded)); at > now {
+		if at := s.sealTime(now, s.lastChance(mayBeNeeded), endpoints); at > now {
 			next = next.Min(at)
 			continue
 		}
@@ -162,7 +174,7 @@ func (m *Mesh) interruptLateRuns(now mono.Time) mono.Time {
 		return m.runsEnd
 	}
 	m.runsEnd = mono.Never
-	for _, s := range m.reached {
+	for _, s := range m.applicationEndpoints() {
 		m.engine.InterruptMarkedRuns(s.offer)
 	}
 	m.perform()
@@ -170,18 +182,18 @@ func (m *Mesh) interruptLateRuns(now mono.Time) mono.Time {
 }
 
 // sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.
-func (s *Service) sealTime(now, lastChance mono.Time) mono.Time {
+func (s *Service) sealTime(now, lastChance mono.Time, endpoints []*Service) mono.Time {
 	m := s.mesh
 	i := slices.Index(m.reached, s)
 	if i < 0 {
 		return lastChance
 	}
-	// It waits for the calls that Shutdown has found running, unless they hang, and for all calls of newer endpoints.
+	// It waits for the calls that Shutdown has found running anywhere, unless they hang, and for all calls of newer endpoints.
 	// If it also waited for later calls of older ones, two busy endpoints would keep each other open.
 	timeout := m.engine.DrainTimeout()
 	until := now
-	for j, other := range m.reached {
-		isNewer := j < i
+	for _, other := range endpoints {
+		isNewer := slices.Contains(m.reached[:i], other)
 		switch {
 		case other == s:
 		case other.offer.HasMarkedRuns() && (isNewer || withMargin(s.handlerStats.average()) < timeout):
@@ -193,10 +205,10 @@ func (s *Service) sealTime(now, lastChance mono.Time) mono.Time {
 	return until.Min(lastChance)
 }
 
-// lastChance returns from when a new call could not finish by deadline, judging by the earlier ones. The caller must
+// lastChance returns from when a new call could not finish in time, judging by the earlier ones. The caller must
 // hold mu.
-func (s *Service) lastChance(deadline mono.Time, mayBeNeeded bool) mono.Time {
-	m := s.mesh
+func (s *Service) lastChance(mayBeNeeded bool) mono.Time {
+	deadline := s.mesh.deadline
 	if deadline == mono.Never {
 		return deadline
 	}
@@ -206,7 +218,7 @@ func (s *Service) lastChance(deadline mono.Time, mayBeNeeded bool) mono.Time {
 	}
 	// Otherwise, closing too early costs less than interrupting a call, or leaving the older layers no time.
 	longest := s.handlerStats.longest
-	return deadline.Add(-max(withMargin(longest), min(2*longest, deadline.Sub(m.stoppingAt)/2)))
+	return deadline.Add(-max(withMargin(longest), min(2*longest, deadline.Sub(s.mesh.stoppingAt)/2)))
 }
 
 func withMargin(d time.Duration) time.Duration { return d + d/4 }

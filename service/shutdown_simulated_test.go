@@ -159,6 +159,7 @@ func TestAnEndpointClosesWhenANewCallCouldNotFinish(t *testing.T) {
 		{earlier: []time.Duration{4 * s}, deadline: 4 * s, cancel: never, closes: 0},
 		{earlier: []time.Duration{800 * ms}, deadline: never, cancel: 0, closes: s}, // The grace period is 2 s.
 		{earlier: []time.Duration{800 * ms}, deadline: never, cancel: 3 * s, closes: 4 * s},
+		{earlier: []time.Duration{400 * ms}, deadline: 10 * s, cancel: 9 * s, closes: 9500 * ms},
 		{earlier: []time.Duration{0, 2 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 6 * s},
 		{earlier: []time.Duration{0, 3 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 5 * s},
 		{earlier: []time.Duration{0, 6 * s}, isLate: true, deadline: 10 * s, cancel: never, closes: 2500 * ms},
@@ -284,7 +285,7 @@ func TestShutdownAcceptsCallsThatHaveNowhereElseToGo(t *testing.T) {
 	})
 }
 
-func TestTheEndpointsOfLayersStayOpenAndAnnounceNothing(t *testing.T) {
+func TestTheEndpointsOfLayersStayOpen(t *testing.T) {
 	layer := []service.ServeOption{hooks.LayerEndpoint[*service.Service]}
 	for _, c := range []struct {
 		newest       string
@@ -295,8 +296,7 @@ func TestTheEndpointsOfLayersStayOpenAndAnnounceNothing(t *testing.T) {
 			serve(t, cat.Mesh, "job", answersAs("cat"))
 			defer stallShutdown(t, bob, c.newest, c.newer...)()
 			check.Equal(t, "result", resultOf(ann, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
-			isAnnounced := len(ann.Mesh.Node().PeersByGroup(naming.StoppingGroup)) > 0
-			check.Equal(t, "announced", isAnnounced, c.older != nil)
+			check.Equal(t, "stopping nodes", len(ann.Mesh.Node().PeersByGroup(naming.StoppingGroup)), 1)
 		})
 	}
 }
@@ -356,7 +356,7 @@ func TestALayerThatClosesFirstInterruptsItsHandlers(t *testing.T) {
 				return bob.Mesh.Call(ctx, "inner", nil)
 			})
 			resume := stallShutdown(t, bob, "newest", hooks.LayerEndpoint)
-			check.Equal(t, "alone", resultOf(ann, "inner", "", service.Idempotent()), fmt.Sprintf(`call of "inner": %v (500)`, cause))
+			check.Equal(t, "not idempotent", resultOf(ann, "inner", ""), fmt.Sprintf(`call of "inner": %v (500)`, cause))
 			for _, name := range []string{"outer", "inner"} {
 				time.AfterFunc(time.Second, func() { serve(t, ann.Mesh, name, answersAs("ann")) })
 				check.Equal(t, name, resultOf(ann, name, "", service.Idempotent()), "ann")

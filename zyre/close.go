@@ -88,16 +88,25 @@ func (n *Node) Close(ctx context.Context) error {
 	given := ctx
 	ctx = cancelIfExpired(ctx)
 	first := !n.life.closeCalled.Swap(true)
+	began := time.Now()
 	isDrained := n.topics.drain(ctx)
 	isFlushed := n.close(ctx)
-	lost := errors.Join(n.unconfirmed(), n.unsent())
+	cause := "the peer has left, is unreachable, or is too slow"
+	if !isFlushed && time.Since(began) < flushTimeout { // A healthy peer can take that long.
+		cause = "too little time was left to wait for confirmation"
+	}
+	lost := errors.Join(n.unconfirmed(cause), n.unsent())
 	if first {
 		if lost := n.withStreamLosses(lost); lost != nil {
 			if isDrained && isFlushed {
 				return lost
 			}
 			if !n.hasOwnLogger { // This is typical of a deferred call, whose result nobody sees.
-				defaultlog.Or(nil).Warn("the context of Close or Shutdown has ended, so messages are lost: pass a new one to allow more time", "error", lost)
+				text := "the deadline of Close or Shutdown has passed, so messages may be lost"
+				if errors.Is(ctx.Err(), context.Canceled) {
+					text = "the context of Close or Shutdown has ended, so messages are lost: pass a new one to allow more time"
+				}
+				defaultlog.Or(nil).Warn(text, "error", lost)
 			}
 			return fmt.Errorf("%w: %w", cmp.Or(given.Err(), ctx.Err()), lost)
 		}
@@ -155,7 +164,7 @@ func (n *Node) unsent() error {
 }
 
 // unconfirmed returns an error if the node stopped before peers had confirmed all messages.
-func (n *Node) unconfirmed() error {
+func (n *Node) unconfirmed(cause string) error {
 	const maxNamed = 8
 	n.mu.Lock()
 	all := n.mu.engine.Unconfirmed()
@@ -170,7 +179,7 @@ func (n *Node) unconfirmed() error {
 	if len(all) > maxNamed {
 		parts = append(parts, fmt.Sprintf("and some to %d more peers", len(all)-maxNamed))
 	}
-	err := fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
+	err := fmt.Errorf("%w: %s: %s", ErrUnconfirmed, strings.Join(parts, ", "), cause)
 	return &unconfirmedError{error: err, peers: all}
 }
 

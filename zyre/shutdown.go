@@ -59,9 +59,9 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // [Node.OnShutdown]. Shutdown continues if a layer fails or panics. It returns all errors joined
 // together, each labeled with the name of its layer.
 //
-// Each endpoint of a service is a layer. When Shutdown reaches the application's newest one, the node
-// announces that it is stopping, and callers prefer other instances. Open maps and other layers before the
-// endpoints whose handlers use them.
+// A node that offers services first announces that it is stopping, so that calls and letters prefer other
+// instances. Each endpoint of a service is a layer. Open maps and other layers before the endpoints whose
+// handlers use them.
 //
 // If the deadline of ctx passes during the call, the remaining layers abort their work. If the node drops
 // messages because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
@@ -93,7 +93,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	first := false
 	s.once.Do(func() {
 		first = true
-		hooks.LayersOf(&n.nodeHooks).IsClosing.Store(true)
+		s.hasBegun.Store(true)
 		s.start(ctx, given, n)
 	})
 	if inCallback {
@@ -107,12 +107,13 @@ func (n *Node) Shutdown(ctx context.Context) error {
 
 // isClosing implements hooks.Node.IsClosing.
 func (n *Node) isClosing() bool {
-	return hooks.LayersOf(&n.nodeHooks).IsClosing.Load() || n.life.closeCalled.Load()
+	return n.teardown.hasBegun.Load() || n.life.closeCalled.Load()
 }
 
 // teardown is the state of Node.Shutdown.
 type teardown struct {
 	once         sync.Once
+	hasBegun     atomic.Bool
 	closers      goroutine.Callbacks                     // the goroutines that close layers
 	abortCurrent atomic.Pointer[context.CancelCauseFunc] // aborts the layer that is being closed
 
@@ -121,6 +122,8 @@ type teardown struct {
 	abortNode   context.CancelFunc
 	done        chan struct{}
 	err         error // set before done is closed
+
+	delay string // names the layer that was closing when the deadline passed
 }
 
 // start closes the layers and the node in the background. ctx is the result of cancelIfExpired for given.
@@ -129,22 +132,23 @@ func (s *teardown) start(ctx, given context.Context, n *Node) {
 	layerCtx, s.abortLayers = context.WithCancelCause(context.WithoutCancel(ctx))
 	nodeCtx, s.abortNode = context.WithCancel(ctx)
 	s.done = make(chan struct{})
-	graceEnd := make(chan time.Time, 1)
-	hooks.LayersOf(&n.nodeHooks).GraceEnd = graceEnd
-	stopWatching := context.AfterFunc(ctx, func() { graceEnd <- time.Now().Add(cancelGrace) })
+	layers := hooks.LayersOf(&n.nodeHooks)
+	stopWatching := context.AfterFunc(ctx, func() { layers.Stopping(time.Now().Add(cancelGrace)) })
 	go func() {
 		defer close(s.done)
 		defer stopWatching()
 		defer s.abortNode()
 		defer s.abortLayers(nil)
-		if deadline, ok := ctx.Deadline(); ok {
+		deadline, hasDeadline := ctx.Deadline()
+		layers.Stopping(deadline)
+		if hasDeadline {
 			var cancel context.CancelFunc
 			layerCtx, cancel = context.WithDeadline(layerCtx, deadline)
 			defer cancel()
 		}
 		s.err = s.closeLayers(layerCtx, n)
 		if err := n.Close(nodeCtx); err != nil {
-			s.err = errors.Join(s.err, fmt.Errorf("zyre: closing the node: %w", err))
+			s.err = errors.Join(s.err, fmt.Errorf("zyre: closing the node%s: %w", s.delay, err))
 		}
 		if errors.Is(s.err, context.Canceled) && errors.Is(given.Err(), context.DeadlineExceeded) {
 			s.err = errtext.New(s.err.Error(), s.err, given.Err())
@@ -197,8 +201,12 @@ func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
 		layerCtx, abort := context.WithCancelCause(ctx)
 		s.abortCurrent.Store(&abort)
 		result := make(chan error, 1)
+		hadTime := ctx.Err() == nil
 		go s.closeLayer(layerCtx, l, n, result)
 		returned, err := awaitLayer(layerCtx, result, timeout)
+		if hadTime && ctx.Err() != nil {
+			s.delay = " after " + l.Name + " had used up the time"
+		}
 		if returned && errors.Is(err, context.Canceled) && context.Cause(layerCtx) == errGraceOver {
 			err = fmt.Errorf("%w: %w", err, errGraceOver)
 		}

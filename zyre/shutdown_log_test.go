@@ -3,13 +3,16 @@ package zyre
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"log/slog"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -40,6 +43,42 @@ func TestALayerClosesAfterTheLogHasCaughtUp(t *testing.T) {
 			n.Logger().Error("last words")
 			check.NoError(t, n.Shutdown(t.Context()))
 		})
+	}
+}
+
+func TestShutdownNamesTheCauseOfALoss(t *testing.T) {
+	defer log.SetFlags(log.Flags())
+	defer log.SetOutput(log.Writer())
+	defer slog.SetDefault(slog.Default())
+	const timeout = 3 * time.Second
+	for _, c := range []struct {
+		cleanup, cancel time.Duration
+		want            string
+	}{
+		{0, time.Hour, `closing the node: context deadline exceeded: .* "bob": the peer has left, is unreachable, or is too slow$`},
+		{timeout - 100*time.Millisecond, time.Hour, `closing the node: .* "bob": too little time was left`},
+		{timeout + 100*time.Millisecond, time.Hour, `closing the node after cleanup had used up the time: .* "bob": too little time was left`},
+		{0, time.Second, `closing the node: context canceled: .* "bob": the peer has left`},
+	} {
+		var lines strings.Builder
+		slog.SetDefault(slog.New(slog.NewTextHandler(&lines, nil)))
+		synctest.Test(t, func(t *testing.T) {
+			l := newLAN()
+			bob := l.start(t, Config{Name: "bob", Limits: small, BeaconPort: -1, Logger: slog.New(slog.DiscardHandler)})
+			alice := l.start(t, Config{Name: "alice", Peers: bob.Endpoints()})
+			awaitConnected(t, alice, bob)
+			for i := range uint64(1000) {
+				send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 1024)))
+			}
+			alice.OnShutdown("innocent", func(context.Context) error { return nil })
+			alice.OnShutdown("cleanup", func(context.Context) error { return clock.Sleep(t.Context(), c.cleanup) })
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			defer time.AfterFunc(c.cancel, cancel).Stop()
+			if err := alice.Shutdown(ctx); !regexp.MustCompile(c.want).MatchString(fmt.Sprint(err)) {
+				t.Errorf("got %v, want %s", err, c.want)
+			}
+		})
+		check.Equal(t, "advice in "+lines.String(), strings.Contains(lines.String(), "pass a new one"), c.cancel < timeout)
 	}
 }
 

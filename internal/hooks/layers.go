@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -17,6 +16,9 @@ type Layer struct {
 	// InCallback reports whether Close would wait for the calling goroutine, because that runs a
 	// handler of the layer. Shutdown must not block such a caller. It may be nil.
 	InCallback func() bool
+	// Stopping is called before Shutdown closes the first layer, with the time at which it will abort one, or the
+	// zero time. It is called again if the context of Shutdown is canceled. It may be nil.
+	Stopping func(deadline time.Time)
 }
 
 // Layers is the stack of a node's open layers. The zero value is empty and safe for concurrent use.
@@ -24,12 +26,6 @@ type Layer struct {
 // Layers of this module use it instead of Node.OnShutdown for two reasons: it supports InCallback,
 // and a layer knows its *Layer before it is added, so Remove cannot race with the constructor.
 type Layers struct {
-	// IsClosing is set when Node.Shutdown begins to close the layers.
-	IsClosing atomic.Bool
-	// GraceEnd receives the time at which Shutdown will abort a layer, once its context is canceled. It is set before
-	// the first layer closes.
-	GraceEnd chan time.Time
-
 	mu    sync.Mutex
 	stack []*Layer
 }
@@ -87,8 +83,21 @@ func (s *Layers) Names() []string {
 
 // InCallback reports whether the calling goroutine runs a handler of any layer.
 func (s *Layers) InCallback() bool {
+	return slices.ContainsFunc(s.all(), func(l *Layer) bool { return l.InCallback != nil && l.InCallback() })
+}
+
+// Stopping calls the Stopping function of each layer.
+func (s *Layers) Stopping(deadline time.Time) {
+	for _, l := range s.all() {
+		if l.Stopping != nil {
+			l.Stopping(deadline)
+		}
+	}
+}
+
+// all returns a copy of the stack. A layer's functions take its lock, under which it may call Remove.
+func (s *Layers) all() []*Layer {
 	s.mu.Lock()
-	layers := slices.Clone(s.stack) // InCallback takes a layer's lock, under which it may call Remove
-	s.mu.Unlock()
-	return slices.ContainsFunc(layers, func(l *Layer) bool { return l.InCallback != nil && l.InCallback() })
+	defer s.mu.Unlock()
+	return slices.Clone(s.stack)
 }

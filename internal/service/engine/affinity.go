@@ -18,7 +18,8 @@ type keyAffinities struct {
 type keyAffinity struct {
 	key      string
 	instance zre.ID
-	attempts int // attempts that it has not refused
+	attempts int    // attempts that it has not refused
+	last     uint64 // the number of the call that has made the latest attempt
 }
 
 // affinityKey returns the key in keyAffinities, or "" if the call may go to any instance.
@@ -54,10 +55,11 @@ func (h *keyAffinities) sent(c *Call, limit int) {
 	}
 	if known := h.of(c); known != nil && known.instance == c.sentTo {
 		known.attempts++
+		known.last = c.number
 		return
 	}
 	h.forget(key)
-	h.byKey[key] = h.order.PushBack(&keyAffinity{key: key, instance: c.sentTo, attempts: 1})
+	h.byKey[key] = h.order.PushBack(&keyAffinity{key: key, instance: c.sentTo, attempts: 1, last: c.number})
 	if h.order.Len() > limit {
 		h.forget(h.order.Front().Value.(*keyAffinity).key)
 	}

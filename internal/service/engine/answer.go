@@ -104,7 +104,7 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		return nil, false, false
 	case a.run.failure == Busy:
 		a.outcome = ErrBusy
-		return encode("BUSY", nil, a.id), true, false
+		return encode("BUSY", nil, refusalWords(a.run.Key, a.id)...), true, false
 	case a.run.failure != nil:
 		f := a.run.failure
 		a.outcome = f

@@ -40,8 +40,7 @@ type Call struct {
 	timedOut bool // its caller has given up because of req.Timeout
 	err      error
 
-	interruption error // why it left a closing instance; its result if no other has the endpoint
-	isKeyUnknown bool  // a node that no longer offers the service has reported that
+	isKeyUnknown bool // a node that no longer offers the service has reported that
 
 	attempt // the current or last one
 	hedging

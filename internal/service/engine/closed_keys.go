@@ -11,7 +11,7 @@ import (
 // An endpoint that has closed still answers the keys that it is running or has stored, because any other instance
 // would run them again. Its node announces that before it leaves the service's group, so that retries still find it.
 
-// unknownKeyWord ends the refusal of a call with a key, if the endpoint is closed or missing and the key is unknown.
+// unknownKeyWord ends the refusal of a call with a key, if the instance is neither running that key nor has its response.
 const unknownKeyWord = "unknown-key"
 
 // HasKeys reports whether this node is running a call of a service that has a key, or has stored its response.
@@ -40,7 +40,7 @@ func (e *Engine) knownRun(o *Offer, name, key string, caller *peer) *Run {
 	return nil
 }
 
-// refusalWords returns the arguments of a refusal by an endpoint that is closed or missing.
+// refusalWords returns the arguments of a refusal by an instance that does not know the call's key.
 func refusalWords(key string, words ...string) []string {
 	if key != "" {
 		return append(words, unknownKeyWord)
@@ -79,7 +79,9 @@ func (e *Engine) missedKey(c *Call, m *wire.Message) bool {
 	if c.req.Key == "" || c.pace.parts || !slices.Contains([]string{m.Word(1), m.Word(3)}, unknownKeyWord) {
 		return false
 	}
-	e.affinities.forget(c.affinityKey())
+	if known := e.affinities.of(c); known != nil && known.last == c.number { // The instance may accept a later attempt.
+		e.affinities.forget(known.key)
+	}
 	if !c.instance.hasLeft() {
 		return false
 	}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -95,7 +94,7 @@ func (e *Engine) skipInstance(now mono.Time, c *Call) {
 func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	switch {
 	case c.req.NoWait || e.stopped || now >= c.searchDeadline:
-		e.end(c, cmp.Or[error](c.interruption, noEndpoint()))
+		e.end(c, noEndpoint())
 	case !c.timer.isSet():
 		e.timers.set(&c.timer, c.searchDeadline.Min(now.Add(endpointRetry)))
 	}

@@ -203,8 +203,6 @@ func (e *Engine) awaitInstance(now mono.Time, c *Call, occupied []*instance) {
 		e.backOff(now, c)
 	case len(c.lacking) > 0:
 		e.awaitEndpoint(now, c)
-	case c.interruption != nil: // The other instances have closed too.
-		e.end(c, c.interruption)
 	case c.req.NoWait || e.stopped:
 		e.end(c, ErrNoInstance)
 	}

@@ -1,13 +1,9 @@
 package engine
 
-import (
-	"slices"
-
-	"github.com/zyremesh/go-zyre/internal/base/naming"
-)
+import "github.com/zyremesh/go-zyre/internal/base/naming"
 
 // A handler that is interrupted because its service closes has no result, as if its node had crashed. An
-// idempotent call then moves to another instance.
+// idempotent call then moves to another instance, or waits for the next one.
 
 // closingWord follows the code of a FAIL for an interrupted handler.
 const closingWord = "closing"
@@ -15,19 +11,14 @@ const closingWord = "closing"
 // serviceEnded reports that the engine has canceled a handler.
 var serviceEnded = &Failure{CodeFailed, naming.ErrServiceEnded.Error()}
 
-// interrupted continues an attempt as if its instance had exited, if the call is idempotent and another
-// instance is known. Otherwise, the attempt fails with an error that matches naming.ErrInterrupted.
+// interrupted continues an attempt as if its instance had exited, if the call is idempotent. Otherwise, the
+// attempt fails with an error that matches naming.ErrInterrupted.
 func (e *Engine) interrupted(a *Call, f *Failure) {
-	err := naming.Interrupted(f)
 	c := a.root()
-	isAlternative := func(in *instance) bool { return in != a.instance && !slices.Contains(c.tooSmall, in.id) }
-	s := e.services[c.name]
-	mayMove := c.req.Idempotent && c.req.To.IsZero()
-	if !mayMove || s == nil || !slices.ContainsFunc(e.usable(c, s), isAlternative) {
-		e.failAttempt(a, err)
+	if !c.req.Idempotent {
+		e.failAttempt(a, naming.Interrupted(f))
 		return
 	}
-	c.interruption = err
 	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.
 		c.busy = append(c.busy, a.instance.id)
 	}

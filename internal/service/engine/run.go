@@ -110,12 +110,12 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 		e.recordContention(now, o, from)
 	}
 	switch {
-	case o == nil && e.offersAny(service):
+	case o == nil && e.offersAny(service) && !e.peer(e.cfg.ID).isStopping: // Otherwise, the next instance may have it.
 		return e.refuseMissing(from, id, key)
 	case o == nil:
 		e.reply(from, "BUSY", "", refusalWords(key, id)...)
 		return ErrNoInstance
-	case r == nil && e.isClosedTo(o, from, id):
+	case r == nil && (e.isClosedTo(o, from, id) || !o.hasSlotFor(p)):
 		e.reply(from, "BUSY", "", refusalWords(key, id)...)
 		return ErrBusy
 	case !o.hasSlotFor(p):
@@ -133,7 +133,7 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	if r == nil {
 		hasRoom := mayStart || e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
 		if !hasRoom {
-			e.reply(from, "BUSY", "", id)
+			e.reply(from, "BUSY", "", refusalWords(key, id)...)
 			return ErrBusy
 		}
 		r = e.newRun(o, name, p, key, m)

@@ -12,7 +12,7 @@ import (
 // A node that shuts down announces it, because only a caller knows whether a call can go elsewhere. Each endpoint
 // serves every call until the driver seals it.
 
-// SetStopping records whether a peer is in naming.StoppingGroup. While it is, calls that may go to any instance
+// SetStopping records whether a peer, or this node, is in naming.StoppingGroup. While it is, calls that may go to any instance
 // prefer the others, and those that wait in its queue are taken back.
 func (e *Engine) SetStopping(id zre.ID, isStopping bool) {
 	p := e.peer(id)

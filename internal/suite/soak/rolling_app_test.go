@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
@@ -26,12 +28,17 @@ type appPart struct {
 	callees    []string // the endpoints that its handler may call on its own node
 }
 
-// randomApp returns the parts of an application in a random order.
-func randomApp(rng *rand.Rand) (parts []appPart) {
+// randomApp returns the parts of an application in a random order. Only the first server offers the endpoint
+// of the kind "single".
+func randomApp(rng *rand.Rand, hasAmpleTime bool) (parts []appPart) {
 	for i := range 2 + rng.IntN(4) {
 		parts = append(parts, appPart{kind: "endpoint", name: fmt.Sprintf("s%d.e%d", rng.IntN(3), i)})
 	}
-	for i, kind := range []string{"map", "map", "box", "lease", "topic", "cleanup"} {
+	kinds := []string{"map", "map", "box", "lease", "topic", "cleanup"}
+	if hasAmpleTime {
+		kinds = append(kinds, "http", "single")
+	}
+	for i, kind := range kinds {
 		if rng.IntN(3) > 0 {
 			parts = slices.Insert(parts, rng.IntN(len(parts)+1), appPart{kind: kind, name: fmt.Sprint(kind, i)})
 		}
@@ -69,9 +76,9 @@ type appWrite struct {
 }
 
 // runApp is the program of a server. Each handler writes to everything that was opened before it.
-func (r *rolling) runApp(ctx context.Context, dir string) error {
+func (r *rolling) runApp(ctx context.Context, dir, name string) error {
 	path := filepath.Join(dir, "letters.db")
-	cfg := zyre.Config{Discard: true}
+	cfg := zyre.Config{Name: name, Discard: true}
 	if r.box != nil {
 		cfg.ID = check.Must(letters.NodeID(path))
 	}
@@ -87,7 +94,7 @@ func (r *rolling) runApp(ctx context.Context, dir string) error {
 	check.Must(m.Serve("save", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 	var writes []appWrite
 	for _, p := range r.parts {
-		if p.kind == "endpoint" {
+		if p.kind == "endpoint" || p.kind == "single" && name == "server0" {
 			check.Must(m.Serve(p.name, r.handler(m, run, writes)))
 		} else if write := r.open(ctx, m, p, path); write != nil {
 			writes = append(writes, appWrite{p.name, write})
@@ -97,9 +104,17 @@ func (r *rolling) runApp(ctx context.Context, dir string) error {
 	r.ready <- true
 	<-ctx.Done()
 	run.isSteady.Store(false)
-	stopping, cancel := context.WithTimeout(context.Background(), rollingDeadline)
+	deadline := rollingDeadline
+	hasDashboard := len(r.partsOf("http")) > 0
+	if hasDashboard || len(r.partsOf("single")) > 0 {
+		deadline = ampleDeadline
+	}
+	stopping, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
-	if err := node.Shutdown(stopping); err != nil && !r.hasSlowCalls && !r.isOver.Load() {
+	err := node.Shutdown(stopping)
+	blamesDashboard := strings.Contains(fmt.Sprint(err), "closing HTTP") && !strings.Contains(err.Error(), "unreachable")
+	isExpected := !hasDashboard && err == nil || hasDashboard && blamesDashboard
+	if !isExpected && !r.hasSlowCalls && !r.isOver.Load() {
 		r.t.Errorf("Shutdown: %v", err)
 	}
 	return nil
@@ -114,7 +129,7 @@ func (r *rolling) open(ctx context.Context, m *service.Mesh, p appPart, boxPath 
 		return func(ctx context.Context, key string) error { return sm.Set(ctx, key, []byte("x")) }
 	case "box":
 		box := check.Must(letters.Open(m, boxPath, letters.Options{}))
-		check.NoError(r.t, box.Receive("orders", r.receiveLetter))
+		check.NoError(r.t, box.Receive("orders", r.receiveOrder))
 		return func(ctx context.Context, key string) error {
 			_, err := box.Post(ctx, letters.Letter{Service: "audit", Body: []byte(key)})
 			return err
@@ -124,10 +139,21 @@ func (r *rolling) open(ctx context.Context, m *service.Mesh, p appPart, boxPath 
 		return func(ctx context.Context, key string) error { return m.Node().Publish(ctx, "events", []byte(key)) }
 	case "lease":
 		go r.hold(check.Must(lease.Open(m, p.name, lease.Options{Voters: r.voters})))
+	case "http":
+		web := &http.Server{Handler: http.HandlerFunc(serveDashboard)}
+		m.Node().OnShutdown("HTTP", web.Shutdown)
+		go web.Serve(check.Must(m.Node().Listen("tcp", ":80")))
 	case "cleanup":
 		m.Node().OnShutdown(p.name, func(ctx context.Context) error { return clock.Sleep(ctx, 300*time.Millisecond) })
 	}
 	return nil
+}
+
+// serveDashboard sends an event each second, until its connection closes.
+func serveDashboard(w http.ResponseWriter, r *http.Request) {
+	for http.NewResponseController(w).Flush() == nil && clock.Sleep(r.Context(), time.Second) == nil {
+		fmt.Fprint(w, "data: all is well\n\n")
+	}
 }
 
 // hold acquires a lease, and leaves its release to Shutdown.

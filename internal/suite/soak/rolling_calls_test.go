@@ -129,5 +129,9 @@ func (r *rolling) showLongestCalls() {
 			calls.Go(func() { check.NoError(r.t, req.call(r.t.Context(), r.caller, p.name, false, service.To(id.(zyre.ID)))) })
 		}
 	}
+	for _, p := range r.partsOf("single") {
+		req := appRequest{ID: "longest", IsForAll: true, Takes: longestCall + nestedCall}
+		calls.Go(func() { check.NoError(r.t, req.call(r.t.Context(), r.caller, p.name, false)) })
+	}
 	calls.Wait()
 }

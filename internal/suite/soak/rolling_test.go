@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -25,8 +27,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// rollingDeadline is the time that each server allows for Shutdown.
-const rollingDeadline = 4 * time.Second
+// Each server allows rollingDeadline for Shutdown. It needs ampleDeadline if its endpoints get calls until
+// they close, or if an open response uses up all the time.
+const (
+	rollingDeadline = 4 * time.Second
+	ampleDeadline   = 12 * time.Second
+)
 
 // Except for the slow calls, a handler takes up to longestCall, and may then make a call that takes nestedCall.
 const (
@@ -46,7 +52,7 @@ type rolling struct {
 	isOver       atomic.Bool
 
 	runs    sync.Map // the latest *appRun of each server, by ID
-	begun   sync.Map // the *appRun that has begun each request last, by its ID
+	begun   sync.Map // the *appRun that has begun each request last, by its ID; also the keys of letters
 	written sync.Map // the keys of the writes that were acknowledged
 	arrived sync.Map // the keys in the letters and publications that were received
 	maps    sync.Map // the newest replica of each map, by name
@@ -56,7 +62,8 @@ type rolling struct {
 func TestRollingRestart(t *testing.T) {
 	simulateSeeds(t, "rolling", 4, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		r := &rolling{t: t, parts: randomApp(rng), hasSlowCalls: seed%3 == 0, ready: make(chan bool)}
+		r := &rolling{t: t, hasSlowCalls: seed%3 == 0, ready: make(chan bool)}
+		r.parts = randomApp(rng, !r.hasSlowCalls)
 		t.Log(r.parts)
 		caller := lan.Host("caller", r.runCaller)
 		r.addVoters(lan)
@@ -66,7 +73,8 @@ func TestRollingRestart(t *testing.T) {
 		link := zyretest.Link{Delay: time.Duration(rng.IntN(20)) * time.Millisecond, Jitter: 5 * time.Millisecond}
 		var servers []*zyretest.Host
 		for i := range 2 + rng.IntN(2) {
-			server := lan.Host(fmt.Sprint("server", i), r.runApp)
+			name := fmt.Sprint("server", i)
+			server := lan.Host(name, func(ctx context.Context, dir string) error { return r.runApp(ctx, dir, name) })
 			for _, other := range append([]*zyretest.Host{caller}, servers...) {
 				lan.SetLink(server, other, link)
 				lan.SetLink(other, server, link)
@@ -77,11 +85,13 @@ func TestRollingRestart(t *testing.T) {
 		r.showLongestCalls()
 		var load sync.WaitGroup
 		load.Go(func() { r.load(rand.New(rand.NewPCG(seed, 1))) })
-		for _, server := range servers {
+		for i, server := range servers {
 			resume := r.pauseReaders(rng)
+			closeDashboard := r.openDashboard(fmt.Sprint("server", i))
 			time.Sleep(time.Duration(2000+rng.IntN(2000)) * time.Millisecond)
 			server.Stop()
 			resume()
+			closeDashboard()
 			server.Start()
 			<-r.ready
 		}
@@ -135,6 +145,27 @@ func (r *rolling) receiveLetter(_ context.Context, d *letters.Delivery) ([]byte,
 	return nil, nil
 }
 
+// receiveOrder is the servers' handler for letters.
+func (r *rolling) receiveOrder(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+	if _, again := r.begun.Swap(d.Key, nil); again {
+		r.t.Errorf("letter %s ran twice", d.Body)
+	}
+	if err := clock.Sleep(ctx, longestCall/2); err != nil {
+		return nil, err
+	}
+	return r.receiveLetter(ctx, d)
+}
+
+// openDashboard requests a response that never ends, if the application has an HTTP server.
+func (r *rolling) openDashboard(server string) (closeIt func()) {
+	if len(r.partsOf("http")) == 0 {
+		return func() {}
+	}
+	browser := &http.Client{Transport: &http.Transport{DialContext: r.caller.Node().Dial}}
+	response := check.Must(browser.Get("http://" + server))
+	return func() { response.Body.Close() }
+}
+
 func (r *rolling) isKept(key string) bool {
 	part, _, _ := strings.Cut(key, "/")
 	_, isKept := r.arrived.Load(key)
@@ -180,6 +211,7 @@ func (r *rolling) load(rng *rand.Rand) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	endpoints := r.partsOf("endpoint")
+	singles := r.partsOf("single")
 	for i := 0; !r.isOver.Load(); i++ {
 		time.Sleep(time.Duration(1+rng.IntN(100)) * time.Millisecond)
 		p := endpoints[rng.IntN(len(endpoints))]
@@ -189,21 +221,23 @@ func (r *rolling) load(rng *rand.Rand) {
 		calls.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			defer cancel()
-			switch own.IntN(8) {
-			case 0:
+			switch kind := own.IntN(8); {
+			case kind == 7 && len(singles) > 0:
+				r.callAny(ctx, singles[0], req, own)
+			case kind == 0:
 				req.Takes /= 2 // A stopping node can be expected to finish only a call of average length.
 				r.callAll(ctx, p.name, req)
-			case 1:
+			case kind == 1:
 				req.Takes /= 2
 				r.callOne(ctx, p.name, req, i+1)
-			case 2, 3:
+			case kind <= 3:
 				r.callWithKey(ctx, p.name, req, own)
 			default:
 				r.callAny(ctx, p, req, own)
 			}
 		})
 		if r.box != nil && i%10 == 0 {
-			check.Must(r.box.Post(r.t.Context(), letters.Letter{Service: "orders", Body: []byte(req.ID)}))
+			check.Must(r.box.Post(r.t.Context(), letters.Letter{Service: "orders", Lane: fmt.Sprint(i / 10 % 4), Body: []byte(req.ID)}))
 			r.written.Store(req.ID, true)
 		}
 	}
@@ -212,7 +246,7 @@ func (r *rolling) load(rng *rand.Rand) {
 // callAny makes a call that may go to any instance, and must succeed.
 func (r *rolling) callAny(ctx context.Context, p appPart, req appRequest, rng *rand.Rand) {
 	req.Idempotent = rng.IntN(2) == 0
-	if rng.IntN(3) == 0 {
+	if rng.IntN(3) == 0 && len(p.callees) > 0 {
 		req.Callee = p.callees[rng.IntN(len(p.callees))]
 		req.IsLocal = rng.IntN(2) == 0
 	}

@@ -90,7 +90,7 @@ func (h *Host) recordLoss(s *slot) {
 	}
 	if l.at.Sub(l.loggedAt) >= warningInterval {
 		l.loggedAt = l.at
-		h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has left, is not reading, or is unreachable",
+		h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has not confirmed it in time",
 			"peer", l.peer, "port", l.port)
 	}
 	h.losses = append(h.losses, l)
@@ -113,6 +113,6 @@ func (h *Host) Unconfirmed() error {
 	if len(streams) == 0 {
 		return nil
 	}
-	const text = "the last data of streams may not have arrived: %s: the peer has left, is not reading, or is unreachable"
+	const text = "the last data of streams may not have arrived: %s: the peer has not confirmed it in time"
 	return describe(fmt.Sprintf(text, strings.Join(streams, ", ")), h.cfg.ErrUnconfirmed)
 }

@@ -185,11 +185,13 @@ func (o *Outbox) cost(c *Chain, id zre.ID) int {
 	inFlight := o.busy[route{id, c.Letter.Service}]
 	switch {
 	case c.Letter.Size > largeThreshold && !o.hasRoom(route{peer: id}):
-		return 2*Parallel + inFlight
+		return 3*Parallel + inFlight
 	case slices.Contains(c.failed, id):
-		return Parallel + inFlight
+		return 2*Parallel + inFlight
 	case c.Letter.Member != "" && o.nameOf(id) == c.Letter.Member:
 		return -2
+	case o.stopping[id]:
+		return Parallel + inFlight
 	case id == c.Letter.Prefer:
 		return -1
 	}

@@ -166,6 +166,9 @@ func (e *Engine) Joined(now mono.Time, id zre.ID, service string) {
 // Left reports that a peer has stopped offering a service.
 func (e *Engine) Left(id zre.ID, service string) { e.outbox.Left(id, service) }
 
+// SetStopping records whether a peer has announced its shutdown. While it has, letters prefer other instances.
+func (e *Engine) SetStopping(id zre.ID, isStopping bool) { e.outbox.stopping[id] = isStopping }
+
 // Exited reports that a peer has disconnected.
 func (e *Engine) Exited(now mono.Time, id zre.ID) {
 	e.outbox.Exited(now, id)

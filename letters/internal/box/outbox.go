@@ -101,6 +101,7 @@ type Outbox struct {
 	freed  []route // routes that may have room for parked chains
 
 	present  map[zre.ID]bool
+	stopping map[zre.ID]bool
 	services map[string]*instances
 }
 
@@ -126,6 +127,7 @@ func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 		busy:       map[route]int{},
 		parked:     map[route]*list.List{},
 		present:    map[zre.ID]bool{},
+		stopping:   map[zre.ID]bool{},
 		services:   map[string]*instances{},
 	}
 }
@@ -195,6 +197,7 @@ func (o *Outbox) Left(id zre.ID, service string) {
 // instances.
 func (o *Outbox) Exited(now mono.Time, id zre.ID) {
 	delete(o.present, id)
+	delete(o.stopping, id)
 	for service := range o.services { // in any order
 		o.Left(id, service)
 	}

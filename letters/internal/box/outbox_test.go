@@ -188,9 +188,9 @@ func TestAWaitingLetterIsReportedWhenItsLastInstanceHasLeft(t *testing.T) {
 func TestTheLeastBusyInstanceIsChosenAmongFailedOnes(t *testing.T) {
 	o := printOutbox(1, ann)
 	o.busy[route{ann, "print"}] = 3
-	check.Equal(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), Parallel+3)
+	check.Equal(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), 2*Parallel+3)
 	o.busy[route{peer: ann}] = 1
-	check.Equal(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: largeThreshold + 1}}, ann), 2*Parallel+3)
+	check.Equal(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: largeThreshold + 1}}, ann), 3*Parallel+3)
 }
 
 func TestALetterGoesToTheLatestPeerThatMayHaveHandledIt(t *testing.T) {

@@ -80,6 +80,8 @@ func (s *script) world(verb string, l *enginetest.Line) bool {
 		s.e.Joined(s.now, l.Node(), l.Word())
 	case "leaves":
 		s.e.Left(l.Node(), l.Word())
+	case "stops":
+		s.e.SetStopping(l.Node(), true)
 	case "replaced":
 		s.e.Replaced(s.now, l.Node(), l.After("by").Node())
 	case "exits":

@@ -178,7 +178,7 @@ func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 func (e *Pacer) ping(p *peer, service string) {
 	e.numbers++
 	prefix := probePrefix
-	if p.isOnlyMember {
+	if p.syncing { // Once the Mesh has stopped waiting for it, its loss does no harm.
 		prefix += naming.UpkeepID
 	}
 	id := fmt.Sprintf("%s%x-%d", prefix, e.run, e.numbers)

@@ -1,0 +1,209 @@
+package service_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// untilDone is a layer that uses up the time for Shutdown, like an HTTP server with an open response.
+func untilDone(ctx context.Context) error { return clock.Sleep(ctx, time.Hour) }
+
+func TestShutdownIsAnnouncedBeforeTheFirstLayerCloses(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		serve(t, cat.Mesh, "job", answersAs("cat"))
+		bob.Mesh.Node().OnShutdown("HTTP", untilDone)
+		go bob.Mesh.Node().Shutdown(within(t, 9*time.Second))
+		ann.Mesh.Node().OnShutdown("check", func(context.Context) error {
+			check.Equal(t, "a node without services announces it", slices.Contains(ann.Mesh.Node().Groups(), naming.StoppingGroup), false)
+			return nil
+		})
+		defer ann.Mesh.Node().Shutdown(t.Context())
+		time.Sleep(time.Second)
+		for range 10 {
+			check.Equal(t, "from another node", resultOf(ann, "job", ""), "cat")
+			check.Equal(t, "from the same node", resultOf(bob, "job", ""), "cat")
+		}
+		bob.Mesh.Node().Shutdown(t.Context())
+	})
+}
+
+func TestTheOnlyInstanceClosesInTimeWhileAnotherLayerHangs(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		resultOf(ann, "job", "1s")
+		bob.Mesh.Node().OnShutdown("HTTP", untilDone)
+		go bob.Mesh.Node().Shutdown(within(t, 9*time.Second))
+		time.AfterFunc(20*time.Second, func() { serve(t, cat.Mesh, "job", answersAs("cat")) })
+		time.Sleep(6 * time.Second)
+		check.Equal(t, "early", resultOf(ann, "job", "1s"), "bob")
+		time.Sleep(1500 * ms)
+		check.Equal(t, "late", resultOf(ann, "job", "1s"), "cat")
+	})
+}
+
+func TestAnEndpointStaysOpenForTheCallsOfOneThatClosesMuchLater(t *testing.T) {
+	for takes, want := range map[string]time.Duration{"20s": 20 * time.Second, "1h": 31 * time.Second} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			serve(t, bob.Mesh, "drive", answersAs("bob"))
+			bob.Mesh.Node().OnShutdown("map", func(context.Context) error { return nil })
+			serve(t, bob.Mesh, "halt", answersAs("bob"))
+			resultOf(ann, "drive", "")
+			bob.Mesh.Node().OnShutdown("a call begins meanwhile", func(ctx context.Context) error {
+				go resultOf(ann, "drive", takes)
+				return clock.Sleep(ctx, time.Second)
+			})
+			time.AfterFunc(10*time.Second, func() { check.Equal(t, "halt", allResults(ann, "halt"), []string{"bob <nil>"}) })
+			began := time.Now()
+			check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+			check.Equal(t, "duration", time.Since(began).Round(time.Second), want)
+		})
+	}
+}
+
+func TestAnEndpointStaysOpenForARunningCallWhileAnotherLayerHangs(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "save", answersAs("bob"))
+		serve(t, bob.Mesh, "slow", answersAs("bob"))
+		for _, takes := range []string{"4s", "", "", ""} {
+			resultOf(ann, "save", takes)
+		}
+		bob.Mesh.Node().OnShutdown("HTTP", untilDone)
+		go resultOf(ann, "slow", "9s")
+		time.Sleep(time.Second)
+		time.AfterFunc(7*time.Second, func() { check.Equal(t, "save", resultOf(ann, "save", "", service.NoWait()), "bob") })
+		bob.Mesh.Node().Shutdown(within(t, 10*time.Second))
+	})
+}
+
+func TestShutdownDoesNotWaitForAnAddressThatIsSwitchedOff(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := meshtest.AddHost(lan, "ann")
+		peers := ann.Mesh.Node().Endpoints()
+		ann.PowerOff()
+		bob := meshtest.AddHostWith(lan, "bob", zyre.Config{Peers: peers})
+		serve(t, bob.Mesh, "job", reverse)
+		time.Sleep(2 * time.Second)
+		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 500*ms)))
+	})
+}
+
+func TestCancelingAStreamAndLeavingItsLoopDoesNotAffectTheNextCall(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		for range 20 {
+			ctx, cancel := context.WithCancel(t.Context())
+			for range ann.Mesh.Stream(ctx, "job", nil) {
+				cancel()
+			}
+			cancel()
+			check.Equal(t, "result", resultOf(ann, "job", "1s"), "bob")
+		}
+	})
+}
+
+func TestACallOfAClosedEndpointWaitsForTheNextInstance(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "job.older", answersAs("bob"))
+		defer stallShutdown(t, bob, "job.newest")()
+		time.AfterFunc(5*time.Second, func() { serve(t, cat.Mesh, "job.newest", answersAs("cat")) })
+		check.Equal(t, "result", resultOf(ann, "job.newest", ""), "cat")
+	})
+}
+
+func TestAnEndpointThatIsOfferedDuringShutdownCloses(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, _, bob, _ *meshtest.Host) {
+		bob.Mesh.Node().OnShutdown("late", func(context.Context) error {
+			_, err := bob.Mesh.Serve("job", reverse)
+			return err
+		})
+		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 5*time.Second)))
+	})
+}
+
+func TestACallerThatIsSwitchedOffDoesNotFailShutdown(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		resultOf(ann, "job", "")
+		time.Sleep(10 * time.Second)
+		ann.PowerOff()
+		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 9*time.Second)))
+	})
+}
+
+// The caller can see the instance before the instance sees the caller.
+func TestACallIsNotInDoubtIfItsInstanceStopsWhileTheyConnect(t *testing.T) {
+	link := zyretest.Link{Delay: 10 * ms, Jitter: 30 * ms}
+	for seed := range uint64(20) {
+		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
+			ann := meshtest.AddHost(lan, "ann")
+			serve(t, meshtest.AddHost(lan, "cat").Mesh, "job", answersAs("cat"))
+			time.Sleep(time.Second)
+			bob := lan.Host("bob", func(ctx context.Context, _ string) error {
+				time.Sleep(10 * ms) // until the links are set
+				node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+				serve(t, check.Must(service.Of(node)), "job", answersAs("bob"))
+				check.NoError(t, ann.Mesh.Node().WaitFor(ctx, func() bool { return len(ann.Mesh.Node().PeersByGroup("@job")) == 2 }))
+				return node.Shutdown(context.Background())
+			})
+			lan.SetLink(bob, ann.Host, link)
+			lan.SetLink(ann.Host, bob, link)
+			var calls sync.WaitGroup
+			for range 100 {
+				time.Sleep(4 * ms)
+				calls.Go(func() {
+					_, err := ann.Mesh.Call(t.Context(), "job", nil)
+					check.NoError(t, err)
+				})
+			}
+			calls.Wait()
+		})
+	}
+}
+
+func TestARetryWithAKeyLeavesAStandby(t *testing.T) {
+	simulate(t, zyretest.Link{Delay: 20 * ms}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		key := service.Key("0123456789abcdef")
+		serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) { return nil, service.ErrBusy })
+		time.Sleep(time.Second)
+		_, err := ann.Mesh.Call(within(t, 10*ms), "job", nil, key)
+		check.Equal(t, "in doubt", errors.Is(err, service.ErrInDoubt), true)
+		serve(t, cat.Mesh, "job", answersAs("cat"))
+		check.Equal(t, "retry", resultOf(ann, "job", "", key), "cat")
+	})
+}
+
+func TestCancellationReachesTheHandlerWhileTheBodyOfTheLoopRuns(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "run", func(ctx context.Context, r *service.Request) ([]byte, error) {
+			if len(r.Body) > 0 {
+				return r.Body, nil
+			}
+			check.NoError(t, r.Send(ctx, []byte("one"), []byte("two")))
+			return hang(ctx, r)
+		}, service.Parallel(1))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var got []string
+		for piece, err := range ann.Mesh.Stream(ctx, "run", nil) {
+			got = append(got, fmt.Sprintf("%s %t", piece, errors.Is(err, context.Canceled)))
+			time.Sleep(time.Second)
+			cancel()
+			check.Equal(t, "the next call", resultOf(ann, "run", "free"), "free")
+		}
+		check.Equal(t, "chunks", got, []string{"one false", " true"})
+	})
+}

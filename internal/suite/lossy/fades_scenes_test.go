@@ -18,7 +18,7 @@ type scene struct {
 var scenes = []scene{
 	{"light", func(*pair) {}, []uint64{216, 372}},
 	{"saturating", saturating, []uint64{3, 32, 2756, 3737}},
-	{"firstPublications", firstPublications, []uint64{3}},
+	{"firstPublications", firstPublications, []uint64{29}},
 	{"lateEnter", lateEnter, []uint64{2}},
 	{"flapping", flapping, []uint64{45, 48}},
 }
@@ -41,12 +41,15 @@ func saturating(p *pair) {
 	p.traffic[i] = traffic{kinds: kinds, size: 16 << 10, pace: 30 * time.Millisecond, flushes: pick(p.rng, 0, 0.02)}
 }
 
-// firstPublications makes a or b publish for the first time during a spell: 2 MiB at once. If that is a, it is a
-// leaf, which has not asked for the filters of b yet.
+// firstPublications makes a or b publish for the first time during a spell: 2 MiB at once. In half of the pairs, both
+// begin with an ENTER after the first spell, if there is one, so that the filters of the other node are late.
 func firstPublications(p *pair) {
 	from := p.during(p.spells[1])
 	i := p.rng.IntN(2)
-	p.a.cfg.Leaf = i == 0
+	if p.rng.IntN(2) == 0 {
+		p.fadesAtEnter = true
+		from = p.spells[0].until
+	}
 	p.traffic[i] = traffic{kinds: []kind{publication}, size: 64 << 10, pace: time.Millisecond, from: from, limit: 32, flushes: 0.05}
 }
 

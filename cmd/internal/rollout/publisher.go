@@ -155,6 +155,7 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	var entries []engine.LedgerEntry
 	if len(requests) > 0 {
 		p.ledger.update(ctx, func(l *engine.Ledger) { entries = l.Issue(requests) })
+		p.claim() // now, so that it is that of this ledger, and offers need not wait for it
 	}
 	var unlabeled, reused []string
 	p.mu.Lock()
@@ -194,11 +195,7 @@ func (p *Publisher) freshWindow() time.Duration {
 
 // offers returns the offer of each file, or nil for a version that is no longer published.
 func (p *Publisher) offers(files []engine.File) []*engine.Offer {
-	if len(files) == 0 {
-		return nil // The claim would create the ledger.
-	}
 	window := p.freshWindow()
-	claim := p.claim()
 	offers := make([]*engine.Offer, len(files))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -208,7 +205,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 				pub.Fresh = false
 			}
 			offers[i] = new(pub.Offer)
-			offers[i].Claim = claim
+			offers[i].Claim = p.claim()
 		}
 	}
 	return offers

@@ -24,13 +24,10 @@ var seal = adoption{Name: ".", IsFinished: true}
 
 // An adoption is a record in that file. It stays until it is finished and no longer requested.
 type adoption struct {
-	Name   string `json:"name"`             // a top directory
-	Sender string `json:"sender,omitempty"` // see inbox.adopter
-	// Newest is the last change in the tree before the sender got it, as Unix time in nanoseconds, or 0 until then.
-	// Later entries are not adopted, because a sender can leave an adoption unfinished.
-	Newest      int64 `json:"newest,omitempty"`
-	IsFinished  bool  `json:"finished,omitempty"`
-	IsRequested bool  `json:"requested,omitempty"` // by every run since it began
+	Name        string `json:"name"`             // a top directory
+	Sender      string `json:"sender,omitempty"` // a key, or the tag of a host
+	IsFinished  bool   `json:"finished,omitempty"`
+	IsRequested bool   `json:"requested,omitempty"` // by every run since it began
 }
 
 func (a adoption) Key() string       { return a.Name }
@@ -39,25 +36,48 @@ func (a adoption) IsTombstone() bool { return a.Sender == "" && !a.IsFinished }
 
 // adoptions contains the adoptions of an inbox. The zero value has none.
 type adoptions struct {
-	handingOver sync.Mutex // held by handOver
-	late        sync.Map   // the names of noteArrival
-	// linked contains the contentVersionOf adopted files with hard links. Separating one changes the ctime of the others.
-	linked sync.Map
+	late sync.Map // the names of noteArrival
 
 	mu      sync.Mutex
 	log     *appendfile.Log[adoption] // guarded by mu, like all below; nil if the inbox has never had one
 	waiting []string                  // the requested directories that no sender has got yet
-	claims  map[claimKey]*claim
 	report  func(name, sender string)
 }
 
-func (s *adoptions) get(name string) (a adoption, isWaiting bool) {
+// isWaitingFor reports whether a sender may adopt a directory, or has begun to.
+func (s *adoptions) isWaitingFor(name, sender string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.log != nil {
-		a, _ = s.log.Get(name)
+	if s.log == nil {
+		return false
 	}
-	return a, a.IsTombstone() && slices.Contains(s.waiting, name)
+	a, _ := s.log.Get(name)
+	return (a.IsTombstone() && slices.Contains(s.waiting, name)) || (!a.IsFinished && a.Sender != "" && a.Sender == sender)
+}
+
+// adopt records that a sender begins or has finished an adoption. The beginning is reported, so that a crash cannot
+// leave the sender with rights that nobody knows of.
+func (c *Content) adopt(name, sender, senderName string, isFinished bool) error {
+	s := &c.adoptions
+	old, _ := s.log.Get(name)
+	err := s.save(adoption{Name: name, Sender: sender, IsFinished: isFinished, IsRequested: old.IsRequested || old.IsTombstone()})
+	if err == nil && !isFinished && s.report != nil {
+		s.report(name, senderName)
+	}
+	return err
+}
+
+// noteArrival records a new file, if its tree is waiting.
+func (s *adoptions) noteArrival(name string) {
+	top, _ := topOf(name) // Without one, nothing is waiting.
+	if s.isWaitingFor(top, "") {
+		s.late.Store(name, true)
+	}
+}
+
+func (s *adoptions) isLate(name string) bool {
+	_, isLate := s.late.Load(name)
+	return isLate
 }
 
 // save returns once records would survive a power cut. The file must be open.
@@ -109,7 +129,6 @@ func (v inboxView) Adopt(names []string, report func(name, sender string)) error
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.report = report
-	s.claims = map[claimKey]*claim{}
 	var changes []adoption
 	for _, a := range s.log.All() {
 		a.IsFinished = a.IsFinished || isDamaged

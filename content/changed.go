@@ -27,9 +27,6 @@ func (b *inbox) rule() fileguard.Rule {
 // if the digest is unknown. It returns the digest of the existing file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
 	present, err = b.rule().Check(ctx, name, next, digest)
-	if errors.Is(err, fileguard.ErrChanged) && b.savesEdit(name, present, next) {
-		return present, nil
-	}
 	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
 		err = b.Store.AwaitFlushed(name)
 	}
@@ -157,27 +154,14 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	if err == nil {
 		return nil
 	}
-	if b.mayMoveAside(name) {
-		if present, _ := b.quickDigest(next)(ctx, name); present != next { // An identical file keeps its owner.
-			return nil
-		}
-	}
-	if b.movesAside() && b.isHostsLink(name) {
-		return errHostsLink
-	}
 	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
 	if errors.Is(conflict, fs.ErrExist) {
 		o, err := b.obstacles(name, false)
-		if err == nil && b.movesAside() {
-			err = b.checkMovable(name)
-		}
 		switch {
 		case err == nil && len(o.Dirs) > 0:
 			return nil
-		case errors.Is(err, errMountPoint), errors.Is(err, errOtherSender):
+		case errors.Is(err, errOtherSender):
 			return errtext.New(err.Error(), conflict, err)
-		case b.mirror != nil && b.senders.IsDir(name):
-			return errtext.New(b.inTheWay().Error(), conflict)
 		}
 	}
 	return cmp.Or(conflict, fmt.Errorf("content: %q: %w", name, err))
@@ -201,9 +185,6 @@ func (b *inbox) beforeRename(r fileguard.Rename) error {
 // unchanged. It still hashes a file that appears to equal next, because no commit would verify that one.
 func (b *inbox) quickDigest(next filemq.SHA256) fileguard.Digester {
 	return func(ctx context.Context, name string) (filemq.SHA256, error) {
-		if known, isUnchanged := b.knownDigest(name); isUnchanged {
-			return known, nil
-		}
 		f, err := b.Store.Open(ctx, name)
 		if err != nil {
 			return b.senders.ReadDigest(ctx, name)

@@ -76,7 +76,7 @@ func (c *Content) openEarly(name string, id filemq.SHA256) (filemq.Content, bool
 // the inbox may already have it.
 func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	name, err := b.name(want.Path)
-	if err != nil || b.ask != nil || b.rights.isInSource(name) || want.Size < 1 || want.Size > pieces.MaxSize {
+	if err != nil || b.ask != nil || want.Size < 1 || want.Size > pieces.MaxSize {
 		return
 	}
 	if b.rights.check(name) != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/content/internal/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // minSizeForPieces is the minimum size, in bytes, of a file that is downloaded in pieces.
@@ -23,10 +24,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		return got, 0, err
 	case want.Size < 1 || want.Size > pieces.MaxSize:
 		return got, 0, fmt.Errorf("content: %q: %w: unsupported size of %d bytes", name, filemq.ErrPieces, want.Size)
-	case b.rights.isInSource(name):
-		return want, want.Size, nil
 	}
-	b.noteModes(name, want.Modes)
 	kind := usualAttempt
 	for {
 		// An additional publisher supplies piece digests, so it needs the permission too.
@@ -100,9 +98,6 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 
 // has is like confirm, but reports false after an error, and while another version is being written.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
-	if b.rights.isInSource(name) {
-		return true
-	}
 	if next, isWritten := b.Store.OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
 	}
@@ -114,6 +109,11 @@ func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, bool, error) {
 	if f, ok := c.openEarly(name, sha256); ok {
 		return f, true, nil
+	}
+	if open := hooks.Of(&c.opt).OpenMirrored; open != nil {
+		group, published := splitPath(name)
+		f, size, err := open(hooks.File{Group: group, Name: published, SHA256: sha256.String()})
+		return mirroredFile{f, filemq.Entry{Path: name, Size: size, SHA256: sha256}}, true, err
 	}
 	out := c.outbox.get()
 	passedOn, _ := c.passedOn.Load(name)

@@ -65,7 +65,7 @@ func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 // the inbox has no entry with that name.
 func (b *inbox) mayReplace(name string, isMissing bool) bool {
 	isFree := (isMissing || b.pendingDeletion(name) != nil) && b.incoming.get(name) == nil
-	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name) || b.mayMoveAside(name)
+	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name)
 }
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.
@@ -98,6 +98,7 @@ func (r *rights) arrival(a hooks.Arrival) *hooks.Arrival {
 	a.PeerName = r.peer.Name
 	a.Key = r.key
 	a.Groups = r.peer.Groups
+	a.Publication = r.publication
 	return &a
 }
 

@@ -25,10 +25,10 @@ type inbox struct {
 	senders     *senders
 	sender      string
 	rights      *rights
-	mirror      *fileguard.Mirror // nil unless the sender has passed --mirror
-	groupDir    string            // "@group/", or "" for public files
-	offered     string            // store name of the offered file, or "" if this is not an offer
-	isPrivate   bool              // the files are sent only to this node, which must not pass them on
+	mirror      *filestore.Tree // nil except in the round of a mirror
+	groupDir    string          // "@group/", or "" for public files
+	offered     string          // store name of the offered file, or "" if this is not an offer
+	isPrivate   bool            // the files are sent only to this node, which must not pass them on
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
 	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files
@@ -78,18 +78,14 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if !ok || e.Deleted || !b.owns(e.Path) {
 			continue
 		}
-		_, isUnchanged := b.knownDigest(e.Path)
-		if !isUnchanged && b.senders.Missing(e.Path) { // The store may not have noticed that yet.
+		if b.senders.Missing(e.Path) { // The store may not have noticed that yet.
 			continue
 		}
-		if !isUnchanged || !b.Store.IsFlushed(e.Path) {
-			names = append(names, e.Path)
-		}
+		names = append(names, e.Path)
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
-			isUnchanged = false
 		}
-		if b.takesOver(b.groupDir+path) || (hidesModified && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path)) {
+		if b.takesOver(b.groupDir+path) || (hidesModified && !b.isUnmodified(ctx, b.groupDir+path)) {
 			e = filemq.Entry{} // The sender then announces its version.
 		}
 		e.Path = path
@@ -138,10 +134,6 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if err != nil {
 		return nil, err
 	}
-	if b.rights.isInSource(name) {
-		return presentFile{b, want}, nil
-	}
-	b.noteModes(name, want.Modes)
 	isMissing := b.senders.Missing(name)
 	if err := b.admit(ctx, name, want.SHA256, isMissing); err != nil {
 		return nil, err
@@ -164,7 +156,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 		return nil, err
 	}
 	want.Path = name
-	if err := cmp.Or(b.rights.check(name), b.checkHandedOver(name)); err != nil {
+	if err := b.rights.check(name); err != nil {
 		return nil, err
 	}
 	ctx = fileguard.WithRename(ctx, b.beforeRename)
@@ -191,7 +183,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 		return nil, err
 	}
 	p, err := create(ctx, want)
-	if errors.Is(err, fs.ErrExist) {
+	if errors.Is(err, fs.ErrExist) && b.mirror == nil { // Only the plan of a mirror knows what is excluded.
 		p, err = b.createInstead(ctx, want, create)
 	} else if err != nil && b.discardFailed(ctx, &want, err) {
 		p, err = create(ctx, want)
@@ -207,7 +199,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
 	if _, err := b.obstacles(want.Path, false); errors.Is(err, errOtherSender) {
 		return nil, err
-	} else if err != nil && b.mirror == nil {
+	} else if err != nil {
 		return create(ctx, want)
 	}
 	if !want.SHA256.IsZero() { // An outdated version must not remove anything.
@@ -218,9 +210,6 @@ func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create cre
 	reason := b.makeWay(ctx, want.Path, false)
 	p, err := create(ctx, want)
 	if reason != nil && errors.Is(err, fs.ErrExist) {
-		if b.mirror != nil {
-			return nil, errtext.New(reason.Error(), err, reason)
-		}
 		err = fmt.Errorf("%w: %w", err, reason)
 	}
 	return p, err
@@ -280,23 +269,23 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	}
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
-	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.receiptFor(is.Path), func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	receipt := b.receiptFor(is.Path)
+	if b.mirror != nil {
+		receipt.Mirror = b.mirror.Mark(is.Path)
+	}
+	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, receipt, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
 		}
 		if isFree {
 			b.rights.c.adoptions.noteArrival(is.Path)
 		}
-		isLocal := !isFree && b.mayMoveAside(is.Path)
-		present, err := b.lastCheck(ctx, is.Path, next, isFree || isLocal)
+		present, err := b.lastCheck(ctx, is.Path, next, isFree)
 		if err = cmp.Or(permission(), err); err != nil {
 			return present, err
 		}
 		err = b.askGate(ctx, is.Path, next, true)
 		err = cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
-		if err == nil && (isLocal || b.savesEdit(is.Path, present, next)) {
-			return filemq.SHA256{}, b.moveAside(is.Path)
-		}
 		return present, err
 	})
 	unlock(err == nil)

@@ -4,205 +4,239 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"iter"
-	"path"
+	"fmt"
+	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A mirrorSender is a connected peer that publishes with --mirror.
-type mirrorSender struct {
-	id  zyre.ID
-	key curve.Key
+var _ filestore.Inbox = inboxView{}
+
+// The reasons why an inbox takes no mirror.
+var (
+	errNoArchive = errors.New("it accepts no mirror: that needs zyre receive --archive")
+	errOldMirror = errtext.New("--mirror needs a release after 0.10.0 at both ends: upgrade zyre on the publisher", verdict.ErrFinal)
+)
+
+// OpenTree implements filestore.Inbox.
+func (v inboxView) OpenTree(ctx context.Context, from zyre.ID, key curve.Key, claim *filestore.Claim) (context.Context, *filestore.Tree, func(), error) {
+	c := v.c
+	name, err := storeName(claim.Group, claim.Top)
+	p, _ := c.node.Peer(from) // Shows checks that it is connected.
+	switch policy := c.guard.Policy(); {
+	case !v.Shows(from, key, hooks.File{}) || !policy.AllowsBelow(key, access.Publish, claim.Top+"/"):
+		err = errtext.New("it does not accept a mirror of that directory from this peer", filemq.ErrDeclined)
+	case claim.Group != "" && !slices.Contains(c.node.Groups(), claim.Group):
+		err = errtext.New("it is not in the group", filemq.ErrDeclined)
+	case !c.isArchive():
+		err = errNoArchive
+	case err == nil && (engine.CheckName(name) != nil || treeentry.IsHidden(treeentry.Visible(claim.Top+"/"))):
+		err = engine.ErrName
+	}
+	if err == nil && hooks.Of(&c.opt).HasGate { // It knows whether there is a command.
+		err = c.awaitGate(ctx)
+	}
+	if err = cmp.Or(err, c.in.Moved()); err != nil {
+		return nil, nil, nil, err
+	}
+	k := &keeper{inbox: c.inboxOf(c.rightsOf(&p))}
+	k.rights.setClaim(cmp.Or(claim.Origin, "host "+claim.Host), claim.Force)
+	k.rights.publication = claim.Publication
+	k.groupDir = strings.TrimSuffix(name, claim.Top)
+	k.isPrivate = claim.IsPrivate
+	k.origin.Key = key
+	k.origin.Addr, _ = netip.ParseAddrPort(strings.TrimPrefix(endpointOf(&p, fmt.Sprint("tcp://*:", claim.Port)), "tcp://")) // see Fetch
+	t, err := k.newTree(name, claim)
+	if err == nil && !c.beginWork() {
+		err = ErrClosed
+	}
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(c.ctx, cancel)
+	return ctx, t, func() {
+		stop()
+		cancel()
+		c.working.Done()
+	}, nil
 }
 
-// newMirror returns the sender's view for --mirror, or nil unless both ends have asked for that.
-func (b *inbox) newMirror() *fileguard.Mirror {
-	r := b.rights
-	host := r.peer.Headers[naming.MirrorHeader]
-	if host == "" || !r.c.isArchive() {
+// A keeper implements filestore.Keeper for a peer that publishes with --mirror.
+type keeper struct {
+	*inbox
+	origin filemq.Origin // where it serves pieces
+}
+
+func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, error) {
+	c := k.rights.c
+	t := &filestore.Tree{
+		Store: c.in, Receipts: k.senders.Receipts, Keeper: k, Top: name, Sender: k.sender, DirOwner: c.treeOwnerOf(k.sender),
+		Tag: tree.Tag(k.sender), Disks: claim.Disks, Policy: tree.Policy{Overwrite: c.opt.Overwrite, HasTimes: true},
+		MayHandOver: !k.senders.secure || c.guard.Policy().IsRoster(), IsLate: c.adoptions.isLate,
+	}
+	k.mirror = t
+	adopter := k.sender
+	if !k.senders.secure {
+		t.Sender = k.rights.claim().Origin
+		t.Tag = tree.Tag(claim.Host)
+		adopter = "host " + t.Tag
+	}
+	if c.opt.Overwrite && k.ask == nil {
+		t.Policy.InTheWay = tree.SetAside
+	}
+	top, _ := topOf(name + "/x") // It is not hidden.
+	owner := c.in.TreeOwner(top)
+	t.IsSenders = owner == t.DirOwner || k.senders.Missing(top) || (c.guard.Policy().IsRoster() && owner != "" && owner != localUser)
+	// The directory may be a link to the source.
+	if claim.Identity != "" && claim.Identity == disk.Identity(filepath.Join(c.opt.Inbox, name), k.rights.key.String()) {
+		t.IsSource = true
+		if k.ask != nil {
+			return nil, errtext.New("its directory is the source itself", filemq.ErrDeclined)
+		}
+	}
+	if !c.adoptions.isWaitingFor(name, adopter) || !c.guard.Allows(k.rights.key, access.Publish, claim.Top+"/*") {
+		return t, nil
+	}
+	t.Adopt = func(isFinished bool) error { return c.adopt(name, adopter, k.senderName(), isFinished) }
+	err := c.checkAdoptable(name)
+	if err != nil {
+		c.log.Warn("nothing was adopted", "error", err)
+	}
+	// A sender is about to create it, or nobody else must get the source.
+	if (err != nil || t.IsSource) && !claim.IsCheck {
+		t.Adopt = nil
+		return t, c.adopt(name, adopter, "", true)
+	}
+	return t, nil
+}
+
+// senderName returns the name of a member. Any other node can have any name, so it adds its key or, without security, its address.
+func (b *inbox) senderName() string {
+	origin := b.rights.peer.Endpoint
+	if b.senders.secure {
+		origin = b.sender
+	}
+	return cmp.Or(b.rights.c.memberName(b.rights.key), b.rights.peer.Name+" ("+origin+")")
+}
+
+func (k *keeper) Owner(name string) tree.Owner {
+	owner := k.rights.owner(name)
+	if owner != tree.Yielded || k.senders.secure {
+		return owner
+	}
+	// Releases up to 0.10.0 knew the sender of a mirror by its host.
+	if r := k.senders.Get(name); r.From().Origin == "" && strings.HasPrefix(r.Mirror, k.mirror.Tag) {
+		return tree.Own
+	}
+	return owner
+}
+
+func (k *keeper) Refusal(name string, isDir bool) error {
+	r := k.rights
+	_, published := splitPath(name)
+	switch policy := r.c.guard.Policy(); {
+	case strings.Contains(name, "/.") && treeentry.IsState(name):
+		return errOwnState
+	case policy == nil:
+		return nil
+	case !r.c.from.matches(&r.peer, r.key):
+		return errSenderNotListed
+	case policy.Allows(r.key, access.Publish, published) || (isDir && policy.AllowsBelow(r.key, access.Publish, published+"/")):
 		return nil
 	}
-	m := &fileguard.Mirror{Rule: b.rule(), Store: b.Store, Hooks: b.Store, Tag: mirror.Tag(host), Check: r.check, Deleting: b.deleting}
-	if b.senders.secure {
-		m.Tag = mirror.Tag(b.sender)
-	}
-	m.Overwrite = false
-	m.Owns = b.isOwnCopy
-	m.DiskOf = func(name string) string {
-		value, _ := r.c.mirrorDisks.Load(mirrorSender{r.peer.ID, r.key})
-		disks, _ := value.(mirror.Disks)
-		return disks.Of(nameOf(name).Name)
-	}
-	return m
+	return r.refusal(name)
 }
 
-// isOwnCopy is like owns, but excludes the files that the sender could only take over from another.
-func (b *inbox) isOwnCopy(name string) bool {
-	r := b.senders.Get(name)
-	switch {
-	case b.senders.secure:
-		return r.Sender == b.sender && b.owns(name)
-	case r.Mirror != "":
-		return strings.HasPrefix(r.Mirror, b.mirror.Tag)
-	}
-	return b.owns(name)
+func (k *keeper) MayCompare(name string) bool { return k.mayCompare(name) }
+
+func (k *keeper) IsInstalled(ctx context.Context, r fileguard.Receipt) bool {
+	return k.isInstalled(ctx, r)
 }
 
-// knownDigest returns the digest of a file that a mirror need not read, because it has not been touched.
-func (b *inbox) knownDigest(name string) (digest filemq.SHA256, isUnchanged bool) {
-	if b.mirror == nil {
-		return digest, false
-	}
-	digest, info := b.Store.Unchanged(name)
-	return digest, info != nil
+func (k *keeper) Receipt(name string) fileguard.Receipt { return k.receiptFor(name) }
+
+// local converts an entry for the methods of the inbox.
+func (k *keeper) local(e filemq.Entry) filemq.Entry {
+	e.Path = strings.TrimPrefix(e.Path, k.groupDir)
+	return e
 }
 
-// deleting implements fileguard.Mirror.Deleting.
-func (b *inbox) deleting(ctx context.Context, name string, remove func() error) error {
-	if !b.isOwnCopy(name) {
-		return fileguard.ErrNotSurplus
+func (k *keeper) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	p, err := k.inbox.Create(ctx, k.local(want))
+	if err != nil {
+		return nil, err
 	}
-	b.clear(ctx, name)
-	unlock, _, err := b.lock(ctx, name, filemq.SHA256{})
+	return keptPartial{p, k}, nil
+}
+
+type keptPartial struct {
+	filemq.Partial
+	k *keeper
+}
+
+func (p keptPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+	return p.Partial.Commit(ctx, p.k.local(is))
+}
+
+func (k *keeper) Fetch(ctx context.Context, want filemq.Entry, progress func(int64)) (had int64, err error) {
+	if !k.origin.Addr.IsValid() {
+		return 0, filemq.ErrPieces
+	}
+	_, had, err = k.inbox.Fetch(ctx, k.local(want), k.origin, progress)
+	return had, err
+}
+
+func (k *keeper) SetModes(ctx context.Context, e filemq.Entry) error {
+	return k.inbox.SetModes(ctx, k.local(e))
+}
+
+func (k *keeper) Change(ctx context.Context, name string, change func() error) error {
+	k.clear(ctx, name)
+	unlock, _, err := k.lock(ctx, name, filemq.SHA256{})
 	if err != nil {
 		return err
 	}
 	defer unlock(false)
-	if err = remove(); err == nil {
-		b.Store.DropPart(name)
-		b.notifyDeleted(name)
+	if err := cmp.Or(k.Refusal(name, k.senders.IsDir(name)), k.rights.checkHidden(name), k.Moved()); err != nil {
+		return err
 	}
-	return err
+	return change()
 }
 
-// noteListed handles the sender's belief that the inbox has a file. A mirror may have deleted it since it subscribed.
-func (b *inbox) noteListed(name string) {
-	isBeingFlushed := b.pendingDeletion(name) != nil && b.senders.Missing(name) // Its receipt remains until then.
-	if b.mirror != nil && (isBeingFlushed || b.isFree(name)) {
-		b.rights.isStale.Store(true)
-		b.rights.c.recheckSoon()
-	}
-}
-
-// A mirroredTree implements hooks.MirroredTree.
-type mirroredTree struct {
-	*inbox
-	top    string // the name of its directory in the store
-	prefix string // the same, with a final slash
-}
-
-func (v inboxView) Mirror(from zyre.ID, key curve.Key, top hooks.File) (hooks.MirroredTree, error) {
-	p, _ := v.c.node.Peer(from)
-	t := mirroredTree{v.c.inboxOf(v.c.rightsOf(&p)), v.Path(top), v.Path(top) + "/"}
-	switch {
-	case t.mirror == nil || t.rights.key != key || !v.Shows(from, key, hooks.File{}):
-		return nil, errors.New("it does not accept a mirror from this peer")
-	case engine.CheckName(v.Path(top)) != nil:
-		return nil, engine.ErrName
-	case top.Group != "" && !slices.Contains(v.c.node.Groups(), top.Group):
-		return nil, errors.New("it is not in the group")
-	}
-	return t, t.Moved()
-}
-
-func (t mirroredTree) SetDisks(disks mirror.Disks) {
-	c := t.rights.c
-	c.forgetAbsent(&c.mirrorDisks)
-	c.mirrorDisks.Store(mirrorSender{t.rights.peer.ID, t.rights.key}, disks)
-}
-
-// forgetAbsent removes the mirrorSenders that have left.
-func (c *Content) forgetAbsent(senders *sync.Map) {
-	for sender := range senders.Range {
-		if _, isConnected := c.node.Peer(sender.(mirrorSender).id); !isConnected {
-			senders.Delete(sender)
+// Abandon stops the downloads that have outlasted an earlier round, unless they are still wanted.
+func (k *keeper) Abandon(ctx context.Context, isWanted func(name string, digest filemq.SHA256) bool) {
+	for _, a := range k.incoming.all() {
+		if a.in.mirror != nil && !isWanted(a.name, a.wanted().SHA256) {
+			k.clear(ctx, a.name)
 		}
 	}
 }
 
-func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] {
-	return func(yield func(mirror.Copy, error) bool) {
-		t.rights.c.departures.await(ctx, t.prefix)
-		store := t.Store
-		limit := store.Limit(t.top)
-		arriving := t.incoming.versions()
-		var unflushed []string
-		inspect := func(name string) bool {
-			if !strings.HasSuffix(name, "/") && !store.IsFlushed(name) {
-				unflushed = append(unflushed, name)
-			}
-			return true
-		}
-		owner := t.asOwner(ctx)
-		for c := range t.mirror.Copies(owner, t.prefix, inspect) {
-			c.Allowed = int64(limit.Allowed)
-			c.IsAdopted = limit.IsAdopted
-			if c.State == mirror.Directory && t.isShared(owner, path.Join(t.top, c.Name)) {
-				c.Allowed &= c.Mode // so that it counts as up to date without the permissions that it cannot gain
-			}
-			if _, isContested := arriving[t.prefix+c.Name]; isContested {
-				c.ModTime = -1 // so that it does not count as up to date
-			}
-			if !yield(c, nil) {
-				return
-			}
-		}
-		if err := cmp.Or(ctx.Err(), store.AwaitFlushed(unflushed...), t.Moved()); err != nil {
-			yield(mirror.Copy{}, err)
-		}
-	}
+func (k *keeper) Notify(ev filemq.Event) {
+	ev.Path = "/" + ev.Entry.Path
+	k.notify(ev)
 }
 
-func (t mirroredTree) isShared(owner context.Context, dir string) bool {
-	_, isExclusive := t.Store.OwnsDir(owner, dir)
-	return !isExclusive
+// mirroredFile adapts a file of hooks.ContentOptions.OpenMirrored to filemq.Content.
+type mirroredFile struct {
+	hooks.Readable
+	entry filemq.Entry
 }
 
-func (t mirroredTree) Apply(ctx context.Context, change mirror.Change) (result mirror.Result) {
-	ctx = t.asOwner(ctx)
-	marks, _ := t.permitted(change.Mark) // Rules may cover the files without their directories.
-	markErr := t.mirror.Mark(ctx, marks)
-	successors, _ := t.permitted(change.Clear) // Their transfers report any failure.
-	cleared := 0
-	for _, name := range successors {
-		name, isDir := strings.CutSuffix(name, "/")
-		deleted, _ := t.clearObstacles(ctx, name, isDir)
-		cleared += deleted
-	}
-	surplus, refusal := t.permitted(change.Delete)
-	result = t.mirror.Prune(ctx, surplus)
-	result.Deleted += cleared
-	if err := cmp.Or(markErr, refusal); err != nil {
-		result.Failure = err.Error()
-	}
-	return result
-}
-
-// permitted returns the store's names for those that the sender may publish, and the first refusal of a file.
-func (t mirroredTree) permitted(names []string) (full []string, refusal error) {
-	for _, name := range names {
-		name = t.prefix + strings.TrimPrefix(name, "./")
-		entry, isDir := strings.CutSuffix(name, "/")
-		err := engine.CheckName(entry)
-		if err == nil {
-			err = t.rights.refusal(entry)
-		}
-		if err == nil {
-			full = append(full, name)
-		} else if !isDir {
-			refusal = cmp.Or(refusal, err)
-		}
-	}
-	return full, refusal
-}
+func (f mirroredFile) Entry() filemq.Entry { return f.entry }

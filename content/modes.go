@@ -233,16 +233,9 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if err != nil {
 		return err
 	}
-	if b.rights.isInSource(name) {
-		return nil
-	}
-	if err := b.checkHandedOver(name); err != nil {
-		return err
-	}
 	if err := b.rights.identify(ctx); err != nil {
 		return err
 	}
-	b.noteModes(name, e.Modes)
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)
 	if !b.PreservesModes() {
@@ -253,7 +246,6 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		if b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing
 		}
-		b.noteListed(name)
 		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
 			return b.setParentModes(ctx, e)
 		}
@@ -263,7 +255,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return err
 	}
 	err = b.Store.SetModes(b.asOwner(ctx), e)
-	if !errors.Is(err, fs.ErrExist) {
+	if !errors.Is(err, fs.ErrExist) || b.mirror != nil {
 		return err
 	}
 	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
@@ -308,13 +300,7 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 }
 
 func (b *inbox) asOwner(ctx context.Context) context.Context {
-	return fileguard.WithSecrets(b.mirror.Context(b.senders.asOwner(ctx, b.sender)), b.mayBeSecret)
-}
-
-// mayBeSecret reports whether a file is a copy that the sender could open again.
-func (b *inbox) mayBeSecret(name string) bool {
-	isAnothers := b.mirror != nil && !b.isOwnCopy(name)
-	return !isAnothers && b.owns(name)
+	return fileguard.WithSecrets(b.senders.asOwner(ctx, b.sender), b.owns) // The sender can open its copies again.
 }
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.

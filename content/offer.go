@@ -230,9 +230,6 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 			continue
 		}
 		groupDir, err := storeName(group, "")
-		if b.rights.isInSource(groupDir + name) {
-			continue
-		}
 		if err = cmp.Or(err, b.rights.check(groupDir+name), b.Moved()); err == nil {
 			b.groupDir = groupDir
 			err = b.SetModes(ctx, filemq.Entry{Path: name, Modes: dirs[i].modes()})

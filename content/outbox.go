@@ -38,7 +38,6 @@ func (c *Content) openOutbox() (*filestore.Store, error) {
 	cfg.IsIncomplete = hooks.Of(&c.opt).IsIncomplete
 	cfg.MissingSource = hooks.Of(&c.opt).MissingSource
 	cfg.KeepsCopies = hooks.Of(&c.opt).KeepsCopies
-	cfg.Digests = hooks.Of(&c.opt).Digests
 	cfg.AllNames = c.isArchive()
 	if keeps := hooks.Of(&c.opt).KeepsLink; keeps != nil {
 		cfg.KeepsLink = func(name, target string) bool { return keeps(nameOf(name).Name, target) }

@@ -87,7 +87,7 @@ func (c *Content) syncPublishers(connected []zyre.Peer) {
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
 		s := c.publishers[id]
 		isUnwanted := !subset(s.subs, current[id]) // the peer is gone, or this node has left a group
-		if isUnwanted || s.rights.isOutdated() || s.rights.isStale.Load() {
+		if isUnwanted || s.rights.isOutdated() {
 			c.disconnect(context.Background(), id)
 		}
 	}
@@ -158,7 +158,6 @@ func (c *Content) inboxOf(r *rights) *inbox {
 		incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p),
 		updateSlots: make(chan struct{}, maxUpdates),
 	}
-	in.mirror = in.newMirror()
 	if c.opt.Ask != nil {
 		in.ask = func(ctx context.Context, want filemq.Entry) bool {
 			ev := Event{Peer: p.ID, Name: p.Name, Member: c.memberName(r.key), File: want}

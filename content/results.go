@@ -74,8 +74,6 @@ func (c *Content) resume(peers ...zyre.ID) {
 func (c *Content) restrict(server *filemq.Server, gate sendgate.Gate) {
 	if opt := hooks.Of(&c.opt); server != nil && opt.MaySend != nil {
 		gate.MaySend = gateFunc(opt.MaySend)
-		gate.MaySendModes = gateFunc(opt.MaySendModes)
-		gate.IsCurrent = gateFunc(opt.IsCurrent)
 		hooks.Of(server).Restrict(gate)
 	}
 }
@@ -184,11 +182,7 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 	case f.Group != "" && !slices.Contains(v.c.node.Groups(), f.Group):
 		return fmt.Errorf("it is not in the group %q", f.Group)
 	}
-	sender := v.c.rightsOf(&p)
-	if err := sender.refusal(name); !errors.Is(err, errForeignTree) || !sender.isInSource(name) {
-		return err
-	}
-	return nil
+	return v.c.rightsOf(&p).refusal(name)
 }
 
 func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, error) {
@@ -201,10 +195,6 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 		return false, err
 	}
 	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
-	if in.rights.isInSource(v.Path(f)) {
-		_, err := in.confirm(ctx, v.Path(f), want) // A command needs the receipt.
-		return err == nil, err
-	}
 	if in.isFree(v.Path(f)) {
 		return false, in.Moved()
 	}

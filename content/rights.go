@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -30,13 +31,13 @@ type rights struct {
 	sender string
 	// claimed is nil until identify or setClaim has set it.
 	claimed atomic.Pointer[hooks.Claim]
+	// publication is that of a mirror's round, or nil.
+	publication []byte
 	// refusedBy is the policy at the first rejection. When the policy changes, the sender must announce
 	// its files again.
 	refusedBy atomic.Pointer[access.Policy]
 	// consumed contains the names that the sender was told not to send, although their files were removed.
 	consumed sync.Map
-	// isStale means that the sender was told of a file that has been deleted since, and is needed again.
-	isStale atomic.Bool
 }
 
 func (c *Content) rightsOf(p *zyre.Peer) *rights {
@@ -93,8 +94,12 @@ func (r *rights) refusal(name string) error {
 	return r.checkHidden(name)
 }
 
-// checkHidden returns an error if a name is hidden, and not in a tree of the sender.
+// checkHidden returns an error if a name is hidden, and not in a tree of the sender, or if that is a
+// mirror of an earlier release.
 func (r *rights) checkHidden(name string) error {
+	if r.peer.Headers[naming.MirrorHeader] != "" {
+		return errOldMirror
+	}
 	if !r.c.isHidden(name) {
 		return nil
 	}

@@ -91,7 +91,6 @@ func (s *Server) restrict(next sendgate.Gate) {
 		s.server.Gate = next
 		s.step(&engine.Tick{})
 		s.server.Gate.Only = nil
-		s.server.Gate.Repeats = nil
 	}
 }
 

@@ -74,8 +74,7 @@ func (s *Server) behind(c *client) bool { return c.queued > 0 || s.hasWork(c) }
 
 // hasWork is like behind, but ignores the queue.
 func (s *Server) hasWork(c *client) bool {
-	mayRepeat := len(c.repeats) > 0 && !c.isWithheld()
-	if c.greeting || c.listing != nil || c.confirm.pending() || mayRepeat {
+	if c.greeting || c.listing != nil || c.confirm.pending() {
 		return true
 	}
 	return c.cur != nil || c.loading || len(c.retries) > 0 || len(c.inPieces) > 0 ||
@@ -121,8 +120,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 		only := s.Gate.Only
 		for _, c := range s.clients {
 			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
-			s.queueRepeats(c)
-			if isMeant && (c.isWithheld() || len(c.repeats) > 0) {
+			if isMeant && c.isWithheld() {
 				s.sendMore(now, c, fx)
 			}
 		}
@@ -139,16 +137,7 @@ func (s *Server) withholds(c *client, e *Entry) bool {
 
 // withholdsFrom is like withholds, but takes into account whether the subscriber has the file.
 func (s *Server) withholdsFrom(now mono.Time, c *client, sub *sub, f *file) bool {
-	if !sub.has(now, f) {
-		return s.withholds(c, &f.entry)
-	}
-	maySend := s.Gate.MaySendModes
-	return maySend != nil && c.getsChmod(&f.entry) && !f.entry.Deleted && !maySend(c.clientName, c.key, f.entry.Path, f.entry.SHA256.String())
-}
-
-func (s *Server) isCurrent(c *client, e *Entry) bool {
-	ask := s.Gate.IsCurrent
-	return ask != nil && ask(c.clientName, c.key, e.Path, e.SHA256.String())
+	return !sub.has(now, f) && s.withholds(c, &f.entry)
 }
 
 // Stop closes every connection once its queue is sent.

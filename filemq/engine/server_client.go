@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
-	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
@@ -47,7 +46,6 @@ type client struct {
 	loading   bool  // waits for a Loaded
 	digesting Entry // the file whose SHA-1 is being loaded; no Path when loading content
 	retries   []retry
-	repeats   []sendgate.Repeat
 	confirm   confirmation
 	inPieces  map[string]SHA256 // files that it gets in pieces
 }
@@ -177,7 +175,6 @@ func (s *Server) drop(c *client, fx *Effects) {
 	c.subs = nil
 	c.cur = nil
 	c.retries = nil
-	c.repeats = nil
 	c.inPieces = nil
 }
 
@@ -266,3 +263,9 @@ func (s *Server) mergeSubscription(c *client, news *sub, resync bool) {
 	}
 	c.subs = append(kept, news)
 }
+
+func (c *client) isWithheld() bool {
+	return slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld })
+}
+
+// nextRepeat starts the next repetition, with the present state of its path. It reports false if there is nothing to send.

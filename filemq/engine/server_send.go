@@ -176,7 +176,7 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 			i++
 		}
 	}
-	return s.nextRepeat(now, c, fx)
+	return false
 }
 
 // advance reads the log up to the next change that the client needs.
@@ -257,7 +257,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	e := &f.entry
 	getting := c.inPieces[e.Path]
 	delete(c.inPieces, e.Path)
-	hasFile, isCurrent := sub.has(now, f), s.isCurrent(c, e)
+	hasFile := sub.has(now, f)
 	sha1, held := s.takeCached(now, sub, f)
 	if s.refuses(c, e) {
 		s.noteRefusal(c, f, fx)
@@ -265,13 +265,13 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	}
 	if e.Deleted {
 		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
-		return !neverHadIt && !isCurrent && s.sendDeletion(c, e, fx)
+		return !neverHadIt && s.sendDeletion(c, e, fx)
 	}
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
-	if hasFile || isCurrent {
+	if hasFile {
 		s.stats.Skipped++
 		s.observe(c, f.fact(verdict.Listed))
-		return !isCurrent && s.sendModes(c, e, fx)
+		return s.sendModes(c, e, fx)
 	}
 	c.isBusy = true
 	s.observe(c, f.fact(verdict.Offered))

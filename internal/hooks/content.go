@@ -2,13 +2,13 @@ package hooks
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"iter"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/content/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/zre"
@@ -39,10 +39,6 @@ type Content struct {
 	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld
 	// from these peers, or from any if there are none.
 	Resume func(peers ...zre.ID)
-	// Survey is Store.Survey for the published files, without their deletions.
-	Survey func(context.Context) (files []Surveyed[File], err error)
-	// Repeat sends files to a peer again. Of one without a digest, it sends only the modes. It needs ContentOptions.MaySend.
-	Repeat func(peer zre.ID, key curve.Key, files []File)
 	// Results calls use with the table of results. use must not block, or call anything but the table.
 	Results func(use func(*verdict.Table))
 	// Look shows the table the peers of the node, and returns how far the files have been published.
@@ -51,6 +47,8 @@ type Content struct {
 	Changing func() []verdict.Name
 	// Port returns the port of the server for public files, or 0 before the first one.
 	Port func() uint16
+	// PiecesPort returns the port at which pieces are served.
+	PiecesPort func() uint16
 	// Fetch receives all public files of a peer's unlisted server, until ctx is done.
 	Fetch func(ctx context.Context, from zre.ID, port uint16) error
 	// Inbox describes the received files. It is nil without Options.Inbox.
@@ -75,16 +73,13 @@ type ContentOptions struct {
 	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
 	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
-	// MaySendModes and IsCurrent are those of sendgate.Gate, with the restrictions of MaySend, which must be set too.
-	// They may be nil.
-	MaySendModes, IsCurrent func(peer zre.ID, key curve.Key, f File) bool
 	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
 	IsIncomplete func(path string) bool
 	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.
 	MissingSource func(path string) string
-	// Digests is StoreConfig.Digests for the published files. It may be nil.
-	Digests DigestCache
 
+	// OpenMirrored, if not nil, opens the files whose pieces are served, in place of the published ones.
+	OpenMirrored func(File) (_ Readable, size int64, err error)
 	// KeepsCopies keeps the deletion of a published file from being sent.
 	KeepsCopies bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
@@ -103,6 +98,12 @@ type ContentOptions struct {
 	// IsNotifySafe declares that Options.Notify neither panics nor calls Close. Guarding against that
 	// takes a goroutine and a stack trace for each event.
 	IsNotifySafe bool
+}
+
+// A Readable is an open file.
+type Readable interface {
+	io.ReaderAt
+	io.Closer
 }
 
 // FileConfig contains the hooks of a filemq.ClientConfig or ServerConfig.
@@ -158,6 +159,8 @@ type Arrival struct {
 	Key      curve.Key // zero without security
 	Groups   []string  // the groups that the peer has joined; must not be modified
 	IsCommit bool      // the file is complete
+	// Publication is the offer for all files in the round of a mirror, as JSON. It is nil for other senders.
+	Publication []byte
 }
 
 // A Claim is what a sender says of itself.
@@ -214,37 +217,9 @@ type Inbox interface {
 	Allows(from zre.ID, r Receipt) error
 	// Shows reports whether a peer would be allowed to publish f, or some file if f has no name. It logs no denial.
 	Shows(to zre.ID, key curve.Key, f File) bool
-	// Mirror returns the copy of a directory that a peer publishes with --mirror, or why it may not do that.
-	Mirror(from zre.ID, key curve.Key, top File) (MirroredTree, error)
 	// Adopt offers top directories to the first sender that mirrors most of the files of each. An adoption is repeated only after a call
-	// without its name. report is called for each directory that a sender gets. Call it at most once, before Mirror.
+	// without its name. report is called for each directory that a sender gets. Call it at most once, before the first mirror.
 	Adopt(names []string, report func(name, sender string)) error
-}
-
-// A MirroredTree is one sender's view of a directory in an inbox.
-type MirroredTree interface {
-	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
-	SetDisks(mirror.Disks)
-	// IsSource reports whether the directory has the disk.Identity of the sender's source. If so, every file counts
-	// as delivered, and the sender changes nothing there, until a later call finds otherwise. Nobody can adopt
-	// it then. A trial has none of these effects.
-	IsSource(identity string, isTrial bool) (bool, error)
-	// Begin must precede Copies. It fails if the sender may adopt the directory, but cannot call Match.
-	Begin(ctx context.Context, canMatch bool) (mirror.Invitation, error)
-	// Match compares entries of the source with the tree, and adopts them if the sender is doing that. Directories
-	// must follow their entries. isLast finishes the adoption, or refuses it with mirror.ErrUnrelated. adopted
-	// also has the names of earlier calls that were undecided.
-	Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, adopted []string, err error)
-	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut.
-	Copies(context.Context) iter.Seq2[mirror.Copy, error]
-	// Buckets yields the copies in some buckets, each with the mode that the sender has last announced. It reads no file.
-	Buckets(ctx context.Context, buckets []byte) iter.Seq2[mirror.Copy, error]
-	// Sums summarizes all buckets, without a system call for any file.
-	Sums(context.Context) (*mirror.Sums, error)
-	// Examine compares entries of the source with the tree. It reads the file for each original that has a digest.
-	Examine(context.Context, []mirror.Original) ([]mirror.Finding, error)
-	// Apply makes those changes that the sender is allowed to make.
-	Apply(context.Context, mirror.Change) mirror.Result
 }
 
 // Subscription is a change in the set of files that a peer requests from a publisher.
@@ -255,26 +230,6 @@ type Subscription struct {
 	Ended bool   // the connection has closed, which ends all its subscriptions
 	// IsIncomplete is true if it has ended before the peer had received everything.
 	IsIncomplete bool
-}
-
-// Surveyed is a result of Store.Survey.
-type Surveyed[Entry any] struct {
-	Entry    Entry
-	Modes    string // as they are announced, without those of its directories
-	Revision uint64 // when it last changed
-}
-
-// Digests are those of a file. SHA1 is zero for a large one.
-type Digests struct {
-	SHA1   [20]byte
-	SHA256 [32]byte
-}
-
-// A DigestCache keeps the digests of files between runs, by absolute path. It must be safe for concurrent use.
-type DigestCache interface {
-	Recall(path string, info fs.FileInfo) (d Digests, isKnown bool)
-	Remember(path string, info fs.FileInfo, d Digests)
-	Forget(path string)
 }
 
 // StoreStatus is the result of Store.Status.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,8 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -39,9 +36,9 @@ With --stay, publish keeps running, serves later receivers, and sends your
 changes and deletions. It sends no new files, so renaming a file deletes its
 copies, unless you add --mirror. Stopping publish does not withdraw a file.
 
---mirror implies --archive, and also deletes the copies of files that the
-directories no longer have. It deletes only unmodified copies that this sender
-has mirrored.
+--mirror implies --archive, and also deletes your unmodified copies of the files
+that the directories lack. Only one mirror feeds a directory, so another one
+needs --force.
 
 --mirror --check changes nothing. Both ends read every file, and the command
 lists what differs. It exits with 0 only if nothing does.
@@ -134,8 +131,10 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	flags.ExtraGroups = []string{rollout.NumbersGroup}
 	if opt.Stay {
-		flags.ExtraGroups = append(flags.ExtraGroups, rollout.StandingGroup)
 		lifecycle.PrintsDiagnostics(cmd.Context())
+	}
+	if opt.Stay && !opt.Mirror {
+		flags.ExtraGroups = append(flags.ExtraGroups, rollout.StandingGroup)
 	}
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Secrets = flags.Secrets()
@@ -147,8 +146,6 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	}
 	if opt.Mirror {
 		opt.Archive = true
-		host, _ := os.Hostname() // Hosts without a name count as one sender.
-		flags.ExtraHeaders[naming.MirrorHeader] = mirror.Tag(host)
 		if opt.Stay && !awaitSources(cmd.Context(), args, opt.Stderr) {
 			return nil
 		}
@@ -159,11 +156,13 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 		return err
 	case opt.To != "" && (opt.Stay || len(opt.Groups) > 0):
 		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
-	case opt.Check:
-		if err = flags.WithServices(cmd, job.RunCheck); err == nil && job.Omitted() != nil {
+	case opt.Mirror:
+		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+			return job.RunMirror(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
+		})
+		if err == nil && opt.Check && job.Omitted() != nil {
 			return fmt.Errorf("a run would end with this error: %w", job.Omitted())
 		}
-		return err
 	case opt.To == "":
 		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))

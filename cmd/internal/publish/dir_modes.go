@@ -28,16 +28,6 @@ func (d *dirModes) add(path, name string, info fs.FileInfo, isEmpty bool) {
 	d.paths = append(d.paths, path)
 }
 
-// hasChanged reports whether any directory has been modified or replaced since it was added.
-func (d *dirModes) hasChanged() bool {
-	for i, path := range d.paths {
-		if info, err := os.Stat(path); err != nil || disk.VersionOf(info) != disk.VersionOf(d.dirs[i].Info) {
-			return true
-		}
-	}
-	return false
-}
-
 // check publishes the changed modes of the next few directories, at most once per idleCheckInterval. It stops
 // sending an empty one while that is missing.
 func (d *dirModes) check(now time.Time, c *content.Content, groups []string, from *sources) {

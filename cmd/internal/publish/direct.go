@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -52,10 +53,6 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, ou
 	opt.Unlisted = true
 	opt.Logger = log
 	d := &direct{Job: p, node: m.Node(), mesh: m, out: out, log: log}
-	if p.Mirror {
-		p.prepareMirror(ctx, m)
-		defer p.mirror.close()
-	}
 	d.lines = make(chan func())
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
@@ -70,7 +67,6 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, ou
 		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err
 		}
-		defer p.startMirror(m, publisher)()
 		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 	})
 }
@@ -128,7 +124,6 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			}
 		case err := <-ended:
 			d.out.Clear()
-			d.reportMirror(d.out)
 			if err != nil && ctx.Err() != nil {
 				err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
 			}
@@ -142,9 +137,6 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 
 // arrived prints the summary once the peer has all files.
 func (d *direct) arrived(peer *zyre.Peer) error {
-	if d.Mirror && d.mirror.failureOf(peer.ID.String()) != "" {
-		return fmt.Errorf("%s has the files, but has not confirmed the deletions", d.label(peer)) // A warning has the reason.
-	}
 	d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(peer), d.left.count(), d.deleted})
 	d.out.Linef("%s: received by %s%s", console.Escape(d.title()), d.label(peer), d.deletions())
 	return d.out.Flush()
@@ -180,14 +172,6 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
 		time.AfterFunc(transfer.AnswerTimeout, cancel) // A call may not have returned its last response yet.
 	}()
-	if d.Mirror {
-		if d.mirror.Await(here, rollout.Identify(d.node, &peer)); here.Err() != nil {
-			return peer, ctx.Err() == nil, ctx.Err()
-		}
-		if refusal := d.mirror.stateOf(rollout.Identify(d.node, &peer)).last; refusal.isRefused {
-			return peer, false, d.mirrorRefusal()
-		}
-	}
 	hasDirs := rollout.ConfirmsDirs(&peer)
 	if hasDirs { // first, because the receiver may exit after the last file
 		refusal, err := d.results.ConfirmDirs(here, &peer)
@@ -202,8 +186,8 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	if err == nil && !again && rollout.PartOf(&peer) == rollout.Runs {
 		again, err = d.awaitCommand(ctx, here, &peer)
 	}
-	if err == nil && !again && d.Mirror {
-		d.mirror.awaitIdle(here, rollout.Identify(d.node, &peer))
-	}
 	return peer, again, err
 }
+
+// retryBackoff is the delay before a receiver that has not answered is asked again. It may be starting or busy.
+var retryBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 30 * time.Second}

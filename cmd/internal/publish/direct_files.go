@@ -51,7 +51,7 @@ func (d *direct) awaitFiles(ctx context.Context, needsAll bool, restart func()) 
 			onlyChangingAreLeft := len(d.isChanging) > 0 && len(d.unpublished()) <= len(d.isChanging)
 			mayStart := isAll || (onlyChangingAreLeft && !needsAll)
 			if mayStart {
-				files = slices.DeleteFunc(slices.Clone(d.files), func(f publishedFile) bool { return d.isChanging[f.name] || d.reserve.holds(f.name) })
+				files = slices.DeleteFunc(slices.Clone(d.files), func(f publishedFile) bool { return d.isChanging[f.name] })
 				d.restart = restart
 			}
 			isReady <- mayStart

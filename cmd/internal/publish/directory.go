@@ -7,8 +7,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
 
 // A treeEntry locates a file or directory in a published directory.
@@ -25,7 +23,7 @@ func (e treeEntry) child(base string) treeEntry {
 
 // addDir adds the files in a directory and its subdirectories.
 func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) error {
-	if p.Stay && !p.Mirror {
+	if p.Stay {
 		p.added.add(dir.at, entries, func(entry fs.DirEntry) bool {
 			_, isSkipped := dir.from.skips(dir.child(entry.Name()).rel, entry.IsDir())
 			return !isSkipped
@@ -44,34 +42,31 @@ func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) err
 
 // addEntry adds one entry of a directory, or records why it is omitted.
 func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.FileInfo) bool) error {
-	at := e.at
-	info, err := os.Lstat(at)
-	shown := at
-	if entry.IsDir() {
-		shown += string(filepath.Separator)
-	}
 	if entry.Name() == ".gitignore" && !p.Archive {
-		p.ignoreFile = cmp.Or(p.ignoreFile, at)
+		p.ignoreFile = cmp.Or(p.ignoreFile, e.at)
 	}
-	switch why, isSkipped := e.from.skips(e.rel, entry.IsDir()); {
-	case isSkipped:
-		p.left.add(why, shown, nil)
-	case err != nil:
-		p.left.addError(shown, err)
-	case info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 && !info.IsDir(): // the latter is a junction on Windows
-		p.addLink(e, info)
-	case isSecret(at, info):
-		p.left.add(secretInDir, shown, nil)
+	listed, err := os.Lstat(e.at)
+	if err != nil {
+		if _, isSkipped := e.from.skips(e.rel, entry.IsDir()); !isSkipped {
+			p.left.addError(e.at, err)
+		}
+		return nil
+	}
+	switch info, target := p.choose(e, listed, isSecret, &p.left); {
+	case info == nil:
 	case info.IsDir():
-		entries, err := os.ReadDir(at)
-		if err != nil {
+		entries, err := os.ReadDir(e.at)
+		if shown := e.at + string(filepath.Separator); err != nil {
 			p.left.addError(shown, err)
 		} else if len(entries) == 0 && !p.Archive {
 			p.left.add(emptyDir, shown, nil)
 		}
 		return p.addDir(e, info, entries)
 	default:
-		p.addFile(e, info)
+		if info.Mode().Type() != listed.Mode().Type() {
+			p.links.followed = append(p.links.followed, e.at)
+		}
+		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: info.Size(), target: target, info: info, from: e.from, inDir: true})
 	}
 	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
 		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
@@ -79,24 +74,29 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 	return nil
 }
 
-// addLink adds a symbolic link as a link, or as the file to which it leads, or records why it is omitted.
-func (p *Job) addLink(e treeEntry, link fs.FileInfo) {
-	switch target, file, omit := p.resolveLink(e); {
-	case omit != nil:
-		omit(&p.left)
-	case file != nil:
-		p.links.followed = append(p.links.followed, console.Escape(e.at))
-		p.addFile(e, file)
+// choose returns what is sent for an entry of a directory: itself, with its target if it is a link, or the file to
+// which it leads. Otherwise, it adds the reason to left, and returns nil.
+func (p *Job) choose(e treeEntry, info fs.FileInfo, isSecret func(string, fs.FileInfo) bool, left *omissions) (_ fs.FileInfo, target string) {
+	why, isSkipped := e.from.skips(e.rel, info.IsDir())
+	switch {
+	case isSkipped:
+	case info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 && !info.IsDir(): // the latter is a junction on Windows
+		target, file, omit := p.resolveLink(e)
+		if omit != nil {
+			omit(left)
+			return nil, ""
+		}
+		return cmp.Or(file, info), target
+	case isSecret(e.at, info):
+		why = secretInDir
+	case info.IsDir() || info.Mode().IsRegular():
+		return info, ""
 	default:
-		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: int64(len(target)), target: target, info: link, from: e.from, inDir: true})
+		why = specialFile
 	}
-}
-
-// addFile adds an entry of a directory if it is a regular file.
-func (p *Job) addFile(e treeEntry, info fs.FileInfo) {
-	if !info.Mode().IsRegular() {
-		p.left.add(specialFile, e.at, nil)
-		return
+	if info.IsDir() {
+		e.at += string(filepath.Separator)
 	}
-	p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: info.Size(), info: info, from: e.from, inDir: true})
+	left.add(why, e.at, nil)
+	return nil, ""
 }

@@ -73,10 +73,6 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 	if r.Type == rollout.Confirmed && len(hooks.Of(p.content).Changing()) > 0 {
 		return // It covers only the other files.
 	}
-	if p.Mirror && p.mirror.hasResult(func(c *comparison) bool { return c.isRefused && c.peer.ID.String() == r.Peer }) {
-		return // One warning covers all of its files.
-	}
-	p.coverDeletions(r)
 	text := r.Label + " has " + console.Escape(p.title())
 	switch {
 	case r.Type != rollout.Confirmed:
@@ -98,6 +94,11 @@ func (p *Job) verdict(out *transfer.Printer) error {
 	all := p.tracker.Verdicts()
 	p.withholdConfirmations(all)
 	_, isStopped := p.tracker.Batch()
+	return p.printVerdicts(out, all, isStopped)
+}
+
+// printVerdicts is verdict for a list of results. isStopped means that too many devices have failed.
+func (p *Job) printVerdicts(out *transfer.Printer, all []rollout.Report, isStopped bool) error {
 	if len(all) == 0 && !isStopped {
 		return nil
 	}
@@ -177,10 +178,9 @@ func (p *Job) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 // interrupted returns an error unless all receivers had the files when the job was canceled.
 func (p *Job) interrupted(st content.Stats, out *transfer.Printer) error {
 	out.Clear()
-	isMirrored := !p.reportMirror(out)
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
-	if isDone := err == nil && isMirrored && p.isComplete(); p.Stay || isDone {
+	if isDone := err == nil && p.isComplete(); p.Stay || isDone {
 		return err
 	}
 	advice := "run the command again to resume"

@@ -76,6 +76,9 @@ func (p *Job) collectFiles(args []string) error {
 			return err
 		}
 	}
+	if len(p.trees) > 0 {
+		return nil
+	}
 	if len(p.files) == 0 && len(p.left.paths[secretArgument]) == 0 {
 		return errors.Join(errors.New("there are no files to publish"), p.left.failure())
 	}
@@ -126,10 +129,8 @@ func (p *Job) add(arg *argument, name string) error {
 	if err == nil {
 		p.sources.add(source, info)
 	}
-	if p.Mirror {
-		if err := p.addTree(source, name); err != nil {
-			return err
-		}
+	if p.Mirror && err == nil && !info.IsDir() {
+		return console.Usagef("--mirror needs directories, but %s is a file: publish it separately", console.Escape(source))
 	}
 	if source == "" || err != nil || !info.IsDir() {
 		size, err := transfer.Publishable(source)
@@ -143,14 +144,17 @@ func (p *Job) add(arg *argument, name string) error {
 	if err := p.Exclude.Check(source); err != nil {
 		return err
 	}
+	if p.Archive {
+		p.links.trees = append(p.links.trees, name)
+	}
+	if p.Mirror {
+		return p.addTree(arg, name)
+	}
 	entries, err := os.ReadDir(source)
 	if err != nil {
 		return err
 	}
 	before := len(p.files)
-	if p.Archive {
-		p.links.trees = append(p.links.trees, name)
-	}
 	err = p.addDir(treeEntry{at: source, name: name, from: arg}, info, entries)
 	if err == nil && len(p.files) == before && !p.Archive {
 		err = errors.Join(fmt.Errorf("%s has no files to publish", source), p.left.failure())
@@ -167,10 +171,7 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
 	kept := make([]publishedFile, 0, len(p.files))
 	for _, f := range p.files {
-		var err error
-		if len(kept) == 0 || !p.keepInReserve(f) { // One file shows who is receiving.
-			err = p.publishFile(c, f)
-		}
+		err := p.publishFile(c, f)
 		isFileError := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
 		switch {
 		case err == nil:
@@ -261,10 +262,13 @@ func (p *Job) checkRules(node *zyre.Node, s *publicationState) error {
 }
 
 // count returns how many files are published: each file counts once for each group.
-func (p *Job) count() int { return (len(p.files) - p.reserve.count()) * len(p.Groups) }
+func (p *Job) count() int { return len(p.files) * len(p.Groups) }
 
 // title returns the file's name, or the number of files if there are several.
 func (p *Job) title() string {
+	if p.Mirror {
+		return console.Count(int(p.mirrored.Load()), "file")
+	}
 	if len(p.files) == 1 {
 		return p.files[0].name
 	}

@@ -39,7 +39,7 @@ func (p *Job) unpublished() (files []publishedFile) {
 		}
 		for _, f := range p.files {
 			isMissing := func(group string) bool { return !t.IsPublished(verdict.Name{Group: group, Name: f.name}) }
-			if !p.reserve.holds(f.name) && slices.ContainsFunc(p.Groups, isMissing) {
+			if slices.ContainsFunc(p.Groups, isMissing) {
 				files = append(files, f)
 			}
 		}
@@ -114,9 +114,6 @@ func (p *Job) noteChanging(out *transfer.Printer) {
 func (p *Job) warnOfGrowth() {
 	var names []string
 	for _, f := range p.files {
-		if p.reserve.holds(f.name) {
-			continue
-		}
 		if info, err := os.Lstat(f.path); err == nil && info.Mode().IsRegular() && info.Size() != f.size {
 			names = append(names, console.Escape(f.name))
 		}
@@ -130,7 +127,6 @@ func (p *Job) warnOfGrowth() {
 func (p *Job) withholdConfirmations(all []rollout.Report) {
 	changing := hooks.Of(p.content).Changing()
 	for i := range all {
-		p.coverDeletions(&all[i])
 		if r := &all[i]; r.Type == rollout.Confirmed && len(changing) > 0 {
 			r.Type = rollout.Missing
 			r.File = changing[0].Name

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -41,7 +42,7 @@ type Options struct {
 	ToTimeout   time.Duration       // how long RunTo waits for that receiver; may be forever
 	Archive     bool                // also send hidden files, backups and links
 	Mirror      bool                // also delete the copies that the source lacks; needs Archive
-	Check       bool                // with Mirror, use RunCheck
+	Check       bool                // with Mirror, change nothing
 	FollowLinks bool                // send the files to which links lead outside the directories
 	Exclude     transfer.Exclusions // applies inside each directory
 	Secrets     secrets.Set         // never published, like all stored secrets
@@ -57,7 +58,9 @@ type Options struct {
 // Job is one run of "zyre publish". It is not safe for concurrent use.
 type Job struct {
 	Options
-	mirroring
+	trees      []*mirrorTree // with Mirror, in place of files
+	mirrored   atomic.Int64  // the files in them
+	deleted    int           // copies, at all receivers
 	files      []publishedFile
 	size       int64 // total bytes of all published files
 	left       omissions
@@ -87,9 +90,6 @@ func NewJob(args []string, opt Options) (*Job, error) {
 		p.Groups = []string{""}
 	}
 	p.Exclude.WarnWith(func(text string) { lookup.Warn(p.Stderr, text) })
-	if p.Mirror {
-		p.useIndex(args)
-	}
 	if err := p.collectFiles(args); err != nil {
 		p.left.report(p.Stderr, p.Logger)
 		return nil, err
@@ -110,20 +110,12 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
 		Reinstall: p.Reinstall,
 	}
-	if p.Mirror {
-		p.prepareMirror(ctx, m)
-		defer p.mirror.close()
-		plan.Mirror = p.mirror
-	}
 	p.tracker, err = rollout.NewTracker(ctx, m, plan)
 	if err != nil {
 		return err
 	}
 	opt := p.contentOptions(node)
 	p.tracker.Watch(&opt)
-	if p.Mirror {
-		p.mirror.watch(&opt)
-	}
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)
 		if err != nil {
@@ -138,7 +130,6 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		}
 		p.tracker.Start(ctx, publisher)
 		defer p.tracker.Stop()
-		defer p.startMirror(m, publisher)()
 		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
 		if errors.Is(err, rollout.ErrHandedOver) {
 			fmt.Fprintln(p.Stderr, "zyre: the standing offer that had stopped is resuming; its own output shows the results")
@@ -176,7 +167,7 @@ func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publis
 		Stay: p.Stay, Force: p.Force || p.Mirror, TakesOver: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger,
 		Resumes: p.Resumes,
 	}
-	if p.Stay && !p.Mirror { // Each publication of a mirror is a new one, so the ledger need not recognize it.
+	if p.Stay && !p.Mirror { // The ledger need not recognize the files of a mirror, because each round is a new publication.
 		how.Sources = map[string]string{}
 		for _, f := range p.files {
 			source, err := filepath.Abs(p.absolute(f.path))
@@ -227,9 +218,6 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 		case ev := <-events:
 			err = p.noteEvent(&state, &ev, out)
 		case <-p.tracker.Refreshed():
-			if p.Mirror {
-				p.mirror.noteChange()
-			}
 			if idleUntil.After(nextScan) { // An idle offer would notice the new version up to a second later.
 				idleUntil = nextScan
 				tick.Reset(publishCheckInterval)
@@ -298,12 +286,8 @@ func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st 
 		return err
 	}
 	p.warnWhileStaying(node, s, out)
-	if p.Mirror && p.Stay {
-		p.watchSource(out)
-	} else {
-		p.added.check(time.Now(), out)
-		p.modes.check(time.Now(), c, p.Groups, &p.sources)
-	}
+	p.added.check(time.Now(), out)
+	p.modes.check(time.Now(), c, p.Groups, &p.sources)
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {
 			return err
@@ -386,7 +370,11 @@ func (p *Job) ended(out *transfer.Printer, events <-chan content.Event, st *cont
 	}
 	out.Clear()
 	p.table(func(t *verdict.Table) { st.Sent, st.Had = t.Totals() })
-	st.Had += uint64(p.reserve.count() * p.compared)
+	return p.printSummary(out, st)
+}
+
+// printSummary prints the totals of a run.
+func (p *Job) printSummary(out *transfer.Printer, st *content.Stats) error {
 	out.Object(p.json("DONE", st))
 	shared := ""
 	if st.SharedBytes > uint64(p.size/notableShare) {

@@ -3,6 +3,7 @@ package publish
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -27,7 +28,7 @@ var errLinkDenied = errtext.New("you may not publish the target of this link; on
 // are published.
 type keptLinks struct {
 	trees    []string      // the names of the directories among the arguments, at the receivers
-	followed []string      // the escaped paths of the links that are sent as their files
+	followed []string      // the paths of the links that are sent as their files
 	guard    *access.Guard // nil without security, and before the node has started
 }
 
@@ -101,11 +102,9 @@ func (p *Job) keepsLink(name, target string) bool {
 
 // warnOfDifferences says in which ways the copies of --archive will differ from their source.
 func (p *Job) warnOfDifferences() {
-	if len(p.links.followed) > 0 {
-		fmt.Fprintf(p.Stderr, "zyre: sending files in place of the links that are absolute or lead outside: %s\n", transfer.ShortList(p.links.followed))
-	}
+	warnOfFollowed(p.Stderr, p.links.followed)
 	isInRepository := func(f publishedFile) bool { return strings.Contains(f.name, "/.git/") }
-	if p.Stay && !p.Mirror && slices.ContainsFunc(p.files, isInRepository) {
+	if p.Stay && slices.ContainsFunc(p.files, isInRepository) {
 		lookup.Warn(p.Stderr, "--stay sends no new files, so a git commit would break the receivers' repositories until you restart publish; --mirror sends them")
 	}
 }
@@ -124,4 +123,11 @@ func (d *direct) withoutRefused(peer *zyre.Peer, files []publishedFile) ([]publi
 	name, all := console.Escape(files[first].name), len(files)
 	files = slices.DeleteFunc(files, d.needsArchive)
 	return files, fmt.Errorf("%s: %s: %s", d.label(peer), verdict.AndMore(name, all-len(files)-1), treeentry.Refusal)
+}
+
+// warnOfFollowed names the links that --archive sends as their files.
+func warnOfFollowed(w io.Writer, paths []string) {
+	if len(paths) > 0 {
+		fmt.Fprintf(w, "zyre: sending files in place of the links that are absolute or lead outside: %s\n", console.Escape(transfer.ShortList(paths)))
+	}
 }

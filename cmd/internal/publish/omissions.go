@@ -124,21 +124,6 @@ func (l *omissions) count() (sum int) {
 	return sum
 }
 
-// since returns the omissions that old lacks, other than those that are routine in a tree that is in use.
-func (l *omissions) since(old *omissions) *omissions {
-	var news omissions
-	for why, all := range l.paths {
-		isOld := map[string]bool{}
-		for _, o := range old.paths[why] {
-			isOld[o.path] = true
-		}
-		news.paths[why] = slices.DeleteFunc(slices.Clone(all), func(o omission) bool { return isOld[o.path] })
-	}
-	news.paths[excluded] = nil
-	news.paths[vanished] = nil
-	return &news
-}
-
 // report prints the number and the first paths for each reason. log may be nil.
 func (l *omissions) report(w io.Writer, log *slog.Logger) {
 	for why, all := range l.paths {

@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // table calls use with the table of results.
@@ -35,26 +34,21 @@ func (p *Job) summarize() (v verdict.Verdict) {
 
 // checkAll returns nil to keep waiting, console.ErrStop if the run is over and deserves a summary, and otherwise its error.
 func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
-	isComparing := p.reportMirror(out) // first, because a comparison may publish files
 	isPublished, err := p.checkSources(out)
 	if err != nil {
 		return err
 	}
 	isWaiting, err := p.follow(out, st, time.Now())
 	p.reportStop(out)
-	isWaiting = isWaiting || isComparing
 	awaitsNewcomer := p.awaitsNewcomer(s)
 	if isEarly := isWaiting || s.connecting || !isPublished; err != nil || isEarly || p.Stay {
 		return err
 	}
 	switch v := p.judge(); {
-	case p.reportMirror(out): // A receiver has just subscribed.
 	case p.Batch > 0, p.expectsDevices() && v.IsSettled: // With batches, no other client gets anything.
 		return cmp.Or(p.verdict(out), console.ErrStop)
-	case v.IsSettled && p.mirrorRefusal() != nil: // The refused receiver gets no file, so waiting is pointless.
-		return cmp.Or(p.verdict(out), p.mirrorRefusal())
 	case v.IsFinal && !awaitsNewcomer:
-		s.shortfall = cmp.Or(p.shortfall(&v), p.mirrorFailure())
+		s.shortfall = p.shortfall(&v)
 		return cmp.Or(p.verdict(out), p.failure(&v), console.ErrStop)
 	}
 	return nil
@@ -129,14 +123,5 @@ func (p *Job) isComplete() bool {
 	if len(p.unpublished()) > 0 || len(v.Unreached) > 0 || isReceiving {
 		return false
 	}
-	return p.expectsDevices() || (p.shortfall(&v) == nil && p.mirrorFailure() == nil)
-}
-
-// hasUnmirroredReceiver reports whether a comparison has failed at a receiver that wants the files.
-func (p *Job) hasUnmirroredReceiver() bool {
-	var wanting []zyre.ID
-	p.table(func(t *verdict.Table) { wanting = t.Receivers() })
-	return p.mirror.hasResult(func(c *comparison) bool {
-		return c.failure != "" && !c.isDeclined && slices.Contains(wanting, c.peer.ID)
-	})
+	return p.expectsDevices() || p.shortfall(&v) == nil
 }

@@ -25,10 +25,6 @@ func (p *Job) contentOptions(node *zyre.Node) content.Options {
 		hooks.Of(&opt).Archive = true
 		hooks.Of(&opt).KeepsLink = p.keepsLink
 	}
-	if p.Mirror {
-		hooks.Of(&opt).Digests = p.index
-		hooks.Of(&opt).KeepsCopies = true // Only a comparison deletes.
-	}
 	if !p.Stay {
 		hooks.Of(&opt).KeepsCopies = true
 		return opt

@@ -23,9 +23,6 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	if err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
-	if req.Mirror != nil {
-		return r.serveMirror(ctx, call, req.Mirror)
-	}
 	if req.Dirs != nil {
 		return r.serveDirs(ctx, call, req.Dirs)
 	}

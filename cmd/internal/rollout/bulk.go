@@ -97,7 +97,7 @@ func (o One) Send(ctx context.Context, p *zyre.Peer) (isConfirmed map[string]boo
 		}
 	}
 	for files := range slices.Chunk(listed, engine.MaxFiles) {
-		results, _ := o.collect(ctx, p, files) // likewise
+		results, _ := o.collect(ctx, p, Request{Files: files}) // likewise
 		for f, result := range results {
 			isConfirmed[f.Name] = result.State.IsStored()
 		}

@@ -85,11 +85,10 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *eng
 	if !slices.Contains(a.Groups, NumbersGroup) {
 		return nil, nil
 	}
-	body, err := json.Marshal(engine.File(a.File))
-	if err != nil {
-		return nil, err
+	body := a.Publication
+	if body == nil {
+		body, err = r.mesh.Call(ctx, access.ResultsService, Encode(engine.File(a.File)), OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	}
-	body, err = r.mesh.Call(ctx, access.ResultsService, body, OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}

@@ -28,10 +28,15 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 	if len(all) == 0 {
 		return nil, errors.Join(errors.New("the files are no longer published"), err)
 	}
+	return o.AwaitFiles(ctx, p, all, false)
+}
+
+// AwaitFiles is Await for some files. reinstall is Plan.Reinstall.
+func (o One) AwaitFiles(ctx context.Context, p *zyre.Peer, all []engine.File, reinstall bool) ([]Report, error) {
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report
 	for files := range slices.Chunk(all, engine.MaxFiles) {
-		results, err := o.collect(ctx, p, files)
+		results, err := o.collect(ctx, p, Request{Files: files, Reinstall: reinstall})
 		for _, f := range files {
 			result, isKnown := results[f]
 			switch {
@@ -51,11 +56,11 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 }
 
 // collect sends one query, and returns the last result of each file even if the query fails.
-func (o One) collect(ctx context.Context, p *zyre.Peer, files []engine.File) (map[engine.File]engine.Result, error) {
+func (o One) collect(ctx context.Context, p *zyre.Peer, req Request) (map[engine.File]engine.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	results := map[engine.File]engine.Result{}
-	err := o.query(ctx, Identify(o.mesh.Node(), p), Request{Files: files}, func(f engine.File, result engine.Result) {
+	err := o.query(ctx, Identify(o.mesh.Node(), p), req, func(f engine.File, result engine.Result) {
 		results[f] = result
 		if result.State == engine.Absent {
 			cancel() // waiting is pointless, because only another offer would bring the file

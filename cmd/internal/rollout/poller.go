@@ -43,9 +43,6 @@ func (p *poller) run(ctx context.Context) {
 	if p.poll.ByOffers {
 		ask = p.offer
 	}
-	if p.tracker.plan.Mirror != nil {
-		p.awaitMirror(ctx)
-	}
 	p.takeReports(ctx)
 	for delay := pollBackoff.First; ; delay = pollBackoff.Next(delay) {
 		var unsettled []engine.File

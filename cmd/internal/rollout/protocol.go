@@ -69,17 +69,14 @@ type Request struct {
 	// Fetch is the port of the caller's unlisted server, and replaces all other fields. Only receivers in
 	// BulkGroup get it.
 	Fetch uint16 `json:"fetch,omitempty"`
-	// Mirror replaces all other fields. Only receivers in CompareGroup get it.
-	Mirror *MirrorRequest `json:"mirror,omitempty"`
 }
 
 func parseRequest(body []byte) (req Request, err error) {
 	var lists struct {
 		Files, Offers ShortList
-		Mirror        struct{ Mark, Clear, Delete ShortList }
 	}
 	err = UnmarshalChecked(body, &lists, &req)
-	isOrder := req.Dirs != nil || req.Fetch != 0 || req.Mirror != nil
+	isOrder := req.Dirs != nil || req.Fetch != 0
 	if err != nil || req.Inventory || isOrder {
 		return req, err
 	}

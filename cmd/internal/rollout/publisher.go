@@ -70,6 +70,7 @@ type Publisher struct {
 
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
+	round        *engine.Offer                // guarded by mu; see IssueRound
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
 	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
@@ -200,6 +201,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, f := range files {
+		offers[i] = p.round
 		if pub := p.publications[f]; pub != nil {
 			if p.Stay && time.Since(pub.issued) > window {
 				pub.Fresh = false

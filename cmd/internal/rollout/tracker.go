@@ -31,7 +31,6 @@ type Plan struct {
 	// Role, if not empty, restricts the roll-out to the members with that role, and expects them all.
 	Role   string
 	Logger *slog.Logger // may be nil
-	Mirror Mirror       // likewise
 
 	Batch, MaxFailures int  // see engine.TallyConfig
 	Reinstall          bool // likewise
@@ -57,8 +56,6 @@ type Tracker struct {
 	stats       content.Stats    // at the last Look
 	connectTime time.Duration    // likewise
 	publishers  map[zyre.ID]bool // likewise; the other ones
-
-	refreshing sync.Mutex // held by Refresh; locked before storing
 
 	storing sync.Mutex   // locked before mu
 	stored  progressFile // guarded by storing
@@ -191,6 +188,16 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	})
 }
 
+// Refresh brings the tracker's files up to date.
+func (t *Tracker) Refresh() error {
+	files, err := t.publisher.refresh(t.ctx, false)
+	if err == nil {
+		t.setFiles(files)
+		clock.Wake(t.looked)
+	}
+	return err
+}
+
 // Refreshed signals that the published files have changed, so that Look is due.
 func (t *Tracker) Refreshed() <-chan struct{} { return t.refreshed }
 
@@ -273,6 +280,17 @@ func (t *Tracker) DevicesWithout(peers []zyre.Peer) []string {
 	return engine.DevicesWithout(t.devices, described)
 }
 
+// Selects reports whether a peer is one of the expected devices. It does not need Start.
+func (t *Tracker) Selects(p *zyre.Peer) bool {
+	return len(t.DevicesWithout([]zyre.Peer{*p})) < len(t.devices)
+}
+
+// HasSettled reports whether the members of the expected roles are known.
+func (t *Tracker) HasSettled() bool {
+	guard := hooks.Guard(t.node)
+	return guard == nil || !t.expectsDevices() || clock.IsClosed(guard.Settled())
+}
+
 // TakeNews returns the reports since the last call, or since Look.
 func (t *Tracker) TakeNews() (news []Report) {
 	t.mu.Lock()
@@ -290,15 +308,8 @@ func (t *Tracker) hasStalePolicy() bool {
 
 // IsReady reports whether the tracker knows the files, and the members of the expected roles.
 func (t *Tracker) IsReady() (isReady bool) {
-	if guard := hooks.Guard(t.node); guard != nil && t.expectsDevices() {
-		select {
-		case <-guard.Settled():
-		default:
-			return false
-		}
-	}
 	t.apply(func() { isReady = t.engine.IsCurrent() })
-	return isReady && !t.hasStalePolicy()
+	return isReady && t.HasSettled() && !t.hasStalePolicy()
 }
 
 // Waiting returns the names of the devices that have no final result, or nil once all of them have

@@ -1,8 +1,9 @@
 package track
 
 import (
-	"github.com/spf13/cobra"
 	"log/slog"
+
+	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -16,9 +17,9 @@ warning, and so are symbolic links, unless you pass --archive. A file appears in
 DST only when it is complete and verified. A file that changes constantly, such
 as a log, is copied in periodic snapshots.
 
---mirror implies --archive, writes nothing into SRC, and deletes the copies of
-files that SRC no longer has, even if nothing was running when they vanished. It
-deletes only what a --mirror run with this SRC has copied or found identical.
+--mirror implies --archive, writes nothing into SRC, and deletes all copies of
+files that SRC lacks. It refuses to delete or replace the copies of another
+source, unless you pass --adopt.
 
 Only unmodified copies are deleted or replaced. If you create or modify a file
 in DST, and SRC has other content under that name, your version is renamed to
@@ -27,8 +28,8 @@ the command restarts. To take over a mirror that another program has made, pass
 --adopt once.
 
 After a restart, the command catches up on changes and deletions, and resumes
-interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
-both SRC and DST. With --read-only or --mirror, only DST has a journal.
+interrupted transfers. To do so, it keeps its state in a .filemq subdirectory of
+both SRC and DST. With --read-only or --mirror, only DST has one.
 
 If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Without --mirror, replacing SRC does not
@@ -60,6 +61,9 @@ func NewCommand() *cobra.Command {
 			t.Source = args[0]
 			t.Dest = args[1]
 			t.Archive = t.Archive || t.Prune
+			if t.Exact && !t.Prune {
+				return console.Usagef("--exact needs --mirror")
+			}
 			log := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			transfer.DeclareMirrorOutput(cmd.Context(), asJSON)
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
@@ -69,9 +73,10 @@ func NewCommand() *cobra.Command {
 	fs := cmd.Flags()
 	fs.BoolVar(&t.Archive, "archive", false, "copy symbolic links and changed times, and store zeros as holes")
 	fs.BoolVar(&t.Prune, "mirror", false, "delete the copies of files that SRC no longer has, without writing to SRC; implies --archive")
+	fs.BoolVar(&t.Exact, "exact", false, "with --mirror, move your own files and modified copies to DST/.filemq/aside where they differ from SRC")
 	fs.Var(&t.Exclude, "exclude", transfer.ExcludeUsage)
 	fs.BoolVar(&t.Once, "once", false, "exit as soon as DST is up to date")
-	fs.BoolVar(&t.Adopt, "adopt", false, "treat the files in DST that are identical to their source as copies from now on")
+	fs.BoolVar(&t.Adopt, "adopt", false, "treat the files in DST that are identical to their source as copies from now on, and take over the mirror of another source")
 	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")
 	cli.DurationVar(fs, &t.Limit, "for", 0, "stop after this `time` (default: never)")
 	cli.LogLevelVar(fs, &logLevel, "warn")

@@ -1,3 +1,3 @@
-// Package track implements "zyre track", which keeps a copy of a directory up to date. A [Mirror] runs an
-// encrypted FILEMQ server and client on loopback, and never discards a copy that the user has modified.
+// Package track implements "zyre track", which keeps a copy of a directory up to date. A [Mirror] runs the rounds of
+// package mirror without a network, and never discards a copy that the user has modified.
 package track

@@ -30,7 +30,7 @@ your files to DIR/.filemq/aside.
 --archive accepts hidden files and symbolic links, and lets a mirror delete its
 unmodified copies. Such a tree can contain hooks that run when you use it, and
 links to any of your files. zyre does not follow those, but other programs do.
---adopt gives an existing tree to the first mirror that has most of its paths,
+--adopt gives an existing tree to the first mirror that has half of its paths,
 which can then replace or delete the identical files. Without --from or a
 roster, that can be any node in the mesh.
 
@@ -130,7 +130,8 @@ func NewReceive() *cobra.Command {
 func (r *Receiver) addFlags(fs *pflag.FlagSet) {
 	cli.DurationVar(fs, &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
 	cli.IntVar(fs, &r.Count, "count", 0, "stop after `N` files (default: never)")
-	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first mirror with most of its paths; may be repeated")
+	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first mirror with half of its paths; may be repeated")
+	fs.BoolVar(&r.Exact, "exact", false, "with --archive, let a mirror move your own files and modified copies\nto DIR/.filemq/aside where they differ from its source")
 	fs.StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(fs, &r.Drain.Limit)
 }
@@ -140,6 +141,9 @@ func checkReceiveFlags(cmd *cobra.Command, r *Receiver, keeps *hooks.ContentOpti
 	r.VersionFile = console.ExpandHome(r.VersionFile)
 	if !keeps.Archive && len(r.Adopt) > 0 {
 		return console.Usagef("--adopt needs --archive, because only such a receiver accepts a mirror")
+	}
+	if !keeps.Archive && r.Exact {
+		return console.Usagef("--exact needs --archive, because only such a receiver accepts a mirror")
 	}
 	if !keeps.Archive {
 		return nil
@@ -176,7 +180,7 @@ func receiverGroups(keeps *hooks.ContentOptions, asks bool) []string {
 		groups = append(groups, rollout.DirsGroup)
 	}
 	if keeps.Archive {
-		groups = append(groups, rollout.ArchiveGroup, rollout.MirrorGroup, rollout.CompareGroup)
+		groups = append(groups, rollout.ArchiveGroup)
 	}
 	return groups
 }

@@ -14,20 +14,16 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
 )
-
-// maxAlternatives limits the commas in a pattern, because each pair of braces multiplies the time to match it.
-const maxAlternatives = 32
 
 // Exclusions are the patterns of --exclude. They implement pflag.Value.
 type Exclusions []exclusion
 
 type exclusion struct {
-	glob       string
-	written    string // before it was normalized, but with slashes, and without a final one
-	isAnchored bool   // it matches the whole name below the source, and not only the last segment
-	isForDirs  bool
-	nested     *nestedWarning // nil unless only an inner slash anchors the pattern
+	mirror.Pattern
+	written string         // before it was normalized, but with slashes, and without a final one
+	nested  *nestedWarning // nil unless only an inner slash anchors the pattern
 }
 
 // nestedWarning reports that a pattern such as a/b does not match x/a/b, as it would in rsync.
@@ -60,19 +56,19 @@ func (l *Exclusions) Set(pattern string) error {
 		return nil
 	}
 	glob, isForDirs := strings.CutSuffix(norm.NFC.String(filepath.ToSlash(pattern)), "/")
-	e := exclusion{glob: strings.TrimPrefix(path.Clean("/"+glob), "/"), isAnchored: strings.Contains(glob, "/"), isForDirs: isForDirs}
+	e := exclusion{Glob: strings.TrimPrefix(path.Clean("/"+glob), "/"), IsAnchored: strings.Contains(glob, "/"), IsForDirs: isForDirs}
 	e.written = strings.TrimSuffix(filepath.ToSlash(pattern), "/")
 	switch {
-	case e.glob == "" || slices.Contains(strings.Split(glob, "/"), ".."):
+	case e.Glob == "" || slices.Contains(strings.Split(glob, "/"), ".."):
 		return errors.New("the pattern must name something inside the directory, such as '*.log' or build/cache")
-	case strings.Count(glob, ",") > maxAlternatives:
-		return fmt.Errorf("the pattern has more than %d commas: split it into several", maxAlternatives)
-	case !doublestar.ValidatePattern(e.glob):
+	case strings.Count(glob, ",") > mirror.MaxAlternatives:
+		return fmt.Errorf("the pattern has more than %d commas: split it into several", mirror.MaxAlternatives)
+	case !doublestar.ValidatePattern(e.Glob):
 		return errors.New("the pattern is malformed: check its brackets and braces")
 	}
 	first, _, _ := strings.Cut(glob, "/")
-	if e.isAnchored && !slices.Contains([]string{"", ".", "**"}, first) {
-		anyDepth := exclusion{glob: "**/" + e.glob, isAnchored: true, isForDirs: isForDirs}
+	if e.IsAnchored && !slices.Contains([]string{"", ".", "**"}, first) {
+		anyDepth := exclusion{Glob: "**/" + e.Glob, IsAnchored: true, IsForDirs: isForDirs}
 		e.nested = &nestedWarning{pattern: filepath.ToSlash(pattern), anyDepth: anyDepth}
 	}
 	*l = append(*l, e)
@@ -107,7 +103,7 @@ func (l *Exclusions) Match(name string, isDir bool) bool {
 
 func (l *Exclusions) covers(name string, isDir bool) bool {
 	for ; name != "."; name = path.Dir(name) {
-		if slices.ContainsFunc(*l, func(e exclusion) bool { return e.matches(name, isDir) }) {
+		if slices.ContainsFunc(*l, func(e exclusion) bool { return e.Matches(name, isDir) }) {
 			return true
 		}
 		isDir = true
@@ -115,11 +111,12 @@ func (l *Exclusions) covers(name string, isDir bool) bool {
 	return false
 }
 
-func (e exclusion) matches(name string, isDir bool) bool {
-	if !e.isAnchored {
-		name = path.Base(name)
+// Patterns returns the patterns for a mirror.
+func (l *Exclusions) Patterns() (all mirror.Patterns) {
+	for _, e := range *l {
+		all = append(all, e.Pattern)
 	}
-	return (isDir || !e.isForDirs) && doublestar.MatchUnvalidated(e.glob, name)
+	return all
 }
 
 // check ignores the parents of name, because a walk has visited them first.
@@ -127,7 +124,7 @@ func (w *nestedWarning) check(name string, isDir bool) {
 	if w == nil || w.warn == nil || w.isDone.Load() {
 		return
 	}
-	if w.anyDepth.matches(name, isDir) && !w.isDone.Swap(true) {
+	if w.anyDepth.Matches(name, isDir) && !w.isDone.Swap(true) {
 		w.warn(fmt.Sprintf("--exclude %s does not leave out %s: write '**/%[1]s' to match at any depth, or '/%[1]s' to match only at the top",
 			w.pattern, console.Escape(name)))
 	}

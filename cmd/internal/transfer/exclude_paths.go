@@ -22,14 +22,14 @@ import (
 func (l *Exclusions) Below(source string) Exclusions {
 	all := slices.Clone(*l)
 	for _, e := range *l {
-		if !e.isAnchored {
+		if !e.IsAnchored {
 			continue
 		}
 		globs := slices.Concat(e.afterSource(source), e.resolvedIn(source))
 		slices.Sort(globs)
 		for _, glob := range slices.Compact(globs) {
-			if glob != e.glob && doublestar.ValidatePattern(glob) { // Braces may have spanned the segments.
-				all = append(all, exclusion{glob: glob, isAnchored: true, isForDirs: e.isForDirs})
+			if glob != e.Glob && doublestar.ValidatePattern(glob) { // Braces may have spanned the segments.
+				all = append(all, exclusion{Glob: glob, IsAnchored: true, IsForDirs: e.IsForDirs})
 			}
 		}
 	}
@@ -39,13 +39,13 @@ func (l *Exclusions) Below(source string) Exclusions {
 // Check returns an error if a pattern that makes sense as a name below the source leaves out all of the source in
 // another reading, as app/* does for a directory app with a subdirectory app.
 func (l *Exclusions) Check(source string) error {
-	isAll := func(e exclusion) bool { return !e.isForDirs && slices.Contains([]string{"*", "**", "**/*"}, e.glob) }
+	isAll := func(e exclusion) bool { return !e.IsForDirs && slices.Contains([]string{"*", "**", "**/*"}, e.Glob) }
 	for _, e := range *l {
-		first, _, _ := strings.Cut(e.glob, "/")
+		first, _, _ := strings.Cut(e.Glob, "/")
 		isName := !strings.HasPrefix(e.written, "/") && (first == "**" || disk.Exists(filepath.Join(source, first)))
 		if readings := (&Exclusions{e}).Below(source); isName && slices.ContainsFunc(readings[1:], isAll) {
 			return console.Usagef("--exclude %s would leave out everything in %s: write '/%s' to match only below that directory",
-				console.Escape(e.written), console.Escape(source), console.Escape(e.glob))
+				console.Escape(e.written), console.Escape(source), console.Escape(e.Glob))
 		}
 	}
 	return nil
@@ -99,10 +99,10 @@ func (l *Exclusions) MatchPath(file string, isDir bool, from string) bool {
 
 // afterSource returns what remains of the pattern after each way to write the source.
 func (e exclusion) afterSource(source string) (globs []string) {
-	first, _, _ := strings.Cut(e.glob, "/")
+	first, _, _ := strings.Cut(e.Glob, "/")
 	isRooted := strings.HasPrefix(e.written, "/")
 	// A leading wildcard does not stand for the source in /*/a, in a limit of the depth such as */*, or for ".".
-	isAboutContents := isRooted || strings.Trim(e.glob, "*/") == "" || (filepath.Clean(source) == "." && first != "**")
+	isAboutContents := isRooted || strings.Trim(e.Glob, "*/") == "" || (filepath.Clean(source) == "." && first != "**")
 	if strings.Contains(first, "*") && isAboutContents {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (e exclusion) afterSource(source string) (globs []string) {
 		prefixes = append(prefixes, filepath.Clean(source), filepath.Base(whole))
 	}
 	for _, prefix := range prefixes {
-		globs = append(globs, cutDirs(e.glob, strings.TrimPrefix(norm.NFC.String(filepath.ToSlash(prefix)), "/"))...)
+		globs = append(globs, cutDirs(e.Glob, strings.TrimPrefix(norm.NFC.String(filepath.ToSlash(prefix)), "/"))...)
 	}
 	return globs
 }

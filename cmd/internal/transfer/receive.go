@@ -27,10 +27,12 @@ type Receiver struct {
 	Drain    execute.Drain    // how long a running Command may take after Run is canceled
 	// VersionFile, if not empty, contains the version that the device is running.
 	VersionFile string
-	// Adopt lists the top directories that go to the first mirror with most of their paths. OnAdopt, which is then
+	// Adopt lists the top directories that go to the first mirror with half of their paths. OnAdopt, which is then
 	// needed, reports that sender.
 	Adopt   []string
 	OnAdopt func(name, sender string)
+	// Exact is that of tree.Policy.
+	Exact bool
 	// Embedded, if not nil, is called whenever the inbox is ready. The caller then consumes the events
 	// of the node itself.
 	Embedded func()
@@ -102,6 +104,18 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 		}
 		var results *rollout.Receiver
 		isOpen := make(chan struct{}) // closed once results is set
+		endMirrors, err := r.acceptMirrors(m, c, &opt, func(ctx context.Context) *rollout.Receiver {
+			select {
+			case <-isOpen:
+				return results
+			case <-ctx.Done():
+				return nil
+			}
+		}) // first, so that no receiver seems to lack it
+		if err != nil {
+			return err
+		}
+		defer endMirrors()
 		end, err := AcceptOffers(m, c, &OfferHooks{IsMoved: isMoved, Answered: func(ctx context.Context, call *service.Request, refusal string) {
 			select {
 			case <-isOpen:

@@ -16,6 +16,9 @@ import (
 // ErrIdentical cancels a commit, because a file of the user has the same content.
 var ErrIdentical = errors.New("an identical file exists")
 
+// Renamed is the warning after RenameChanged.
+const Renamed = "renamed a locally modified or created file to make room for the new version"
+
 // MakeRoom prepares a name for the content next, in a directory with a single source. It returns the digest of the copy
 // that will be replaced, or zero. A file that the user has created or modified is renamed to NAME.changed-N, with a
 // warning to log, unless it has that content: the error is then ErrIdentical.
@@ -31,16 +34,16 @@ func (r Rule) MakeRoom(ctx context.Context, name string, next engine.SHA256, log
 	if isThere, _ := r.Confirm(ctx, name, next, r.ReadDigest); isThere { // A file that cannot be read is set aside too.
 		return next, ErrIdentical
 	}
-	aside, err := r.setAside(name)
+	aside, err := r.RenameChanged(name)
 	if err != nil {
 		return engine.SHA256{}, fmt.Errorf("%w, and renaming it to keep the changes failed: %w", ErrChanged, err)
 	}
-	log.Warn("renamed a locally modified or created file to make room for the new version", "file", name, "to", aside)
+	log.Warn(Renamed, "file", name, "to", aside)
 	return engine.SHA256{}, nil
 }
 
-// setAside renames a file to the first unused name NAME.changed-N.
-func (s *Receipts) setAside(name string) (aside string, err error) {
+// RenameChanged renames a file to the first unused name NAME.changed-N.
+func (s *Receipts) RenameChanged(name string) (aside string, err error) {
 	for n := 1; err == nil; n++ {
 		suffix := fmt.Sprintf(".changed-%d", n)
 		excess := max(0, len(path.Base(name))+len(suffix)-engine.MaxSegment)

@@ -127,7 +127,7 @@ type Partial interface {
 	Commit(ctx context.Context, is engine.Entry) (engine.Entry, error)
 }
 
-// Commit commits a file that has arrived from a sender, and stores a receipt for it with the Sender and Origin
+// Commit commits a file that has arrived from a sender, and stores a receipt for it with the Sender, Origin and Mirror
 // of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
 func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, from Receipt,
 	check func(next engine.SHA256, isFree bool) (present engine.SHA256, err error),
@@ -138,7 +138,7 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, from 
 		if err != nil {
 			return err
 		}
-		c = &commit{during: Receipt{Name: is.Path, Sender: from.Sender, Origin: from.Origin, SHA256: next.String(), Mirror: MirrorFrom(ctx).MarkOf(is.Path)}}
+		c = &commit{during: Receipt{Name: is.Path, Sender: from.Sender, Origin: from.Origin, SHA256: next.String(), Mirror: from.Mirror}}
 		if !present.IsZero() {
 			c.during.Before = present.String()
 		}

@@ -96,14 +96,17 @@ func (f *Finder) Open(name string, flag int) *os.File {
 	return file
 }
 
-// OpenDir is like Open, for a directory that is to be listed. Its Name is a path, because package os may use
-// that to look up the entries.
-func (f *Finder) OpenDir(name string) *os.File {
-	if f == nil || f.dir == nil {
-		return nil
+// OpenDir opens a directory that is to be listed. Its Name is a path, because package os may use that to look up the entries.
+func (f *Finder) OpenDir(name string) (*os.File, error) {
+	if f.dir != nil {
+		if dir, err := openBeneath(f.dir, name+"/.", os.O_RDONLY, f.root.Name()+"/"+name); err == nil {
+			return dir, nil
+		}
 	}
-	dir, _ := openBeneath(f.dir, name, os.O_RDONLY, f.root.Name()+"/"+name)
-	return dir
+	if info, err := f.Lstat(name); err != nil || !info.IsDir() {
+		return nil, cmp.Or[error](err, &fs.PathError{Op: "open", Path: name, Err: syscall.ENOTDIR})
+	}
+	return f.root.Open(filepath.FromSlash(name))
 }
 
 // Close releases the Finder.

@@ -18,21 +18,10 @@ import (
 type Obstacles struct {
 	Files []string
 	Dirs  []string // each one comes before those in it
-	Local []string // the entries that Rule.IsMovable has accepted
-}
-
-// Top returns the obstacle that contains all others, or "" if there is none.
-func (o Obstacles) Top() string {
-	for _, names := range [...][]string{o.Dirs, o.Files, o.Local} {
-		if len(names) > 0 {
-			return names[0]
-		}
-	}
-	return ""
 }
 
 // Obstacles returns the obstacles to a new file or directory. The error is ErrForeign unless all are
-// directories, files and links that the sender owns, or movable.
+// directories, files and links that the sender owns.
 func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 	for i := 0; i <= len(name); i++ {
 		isLast := i == len(name)
@@ -69,8 +58,6 @@ func (r Rule) addObstacle(o *Obstacles, name string, mode fs.FileMode) error {
 		o.Dirs = append(o.Dirs, name)
 	case (mode.IsRegular() || isDeliveredLink) && r.owns(name):
 		o.Files = append(o.Files, name)
-	case r.IsMovable != nil && r.IsMovable(name):
-		o.Local = append(o.Local, name)
 	default:
 		return ErrForeign
 	}

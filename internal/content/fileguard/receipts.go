@@ -1,13 +1,16 @@
 package fileguard
 
 import (
+	"context"
 	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"os"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
@@ -26,7 +29,7 @@ type Receipt struct {
 	SHA256 string `json:"sha256,omitempty"`
 	// Before is the digest of the version that is being replaced. A crash may leave either one.
 	Before string `json:"before,omitempty"`
-	// Mirror is the mark of the --mirror run that may delete the file: see Mirror.MarkOf.
+	// Mirror is the mark of the --mirror run that may delete the file: see filestore.Tree.Mark.
 	Mirror string `json:"mirror,omitempty"`
 	// WasLinked means that the file had other names when it was adopted. They may be the user's.
 	WasLinked bool `json:"linked,omitempty"`
@@ -147,4 +150,23 @@ func (s *Receipts) Damage() appendfile.Damage { return s.log.Damage() }
 func (s *Receipts) Close() error {
 	s.finder.Close()
 	return s.log.Close()
+}
+
+// HasHardLinks reports whether a file has other names.
+func (s *Receipts) HasHardLinks(name string) bool {
+	info, err := s.Lstat(name)
+	return err == nil && disk.HasHardLinks(info)
+}
+
+// SetModes calls set, which is filestore.Store.SetModes. An adopted file keeps its time for as long as it has other names,
+// which may be the user's. A new mode separates it from those.
+func (s *Receipts) SetModes(ctx context.Context, e engine.Entry, set func(context.Context, engine.Entry) error) error {
+	if s.Get(e.Path).WasLinked && s.HasHardLinks(e.Path) {
+		modes := e
+		modes.ModTime = time.Time{}
+		if err := set(ctx, modes); err != nil || s.HasHardLinks(e.Path) {
+			return err
+		}
+	}
+	return set(ctx, e)
 }

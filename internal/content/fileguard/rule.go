@@ -39,8 +39,6 @@ type Rule struct {
 	Owns func(name string) bool
 	// Overwrite lets the sender replace and delete its files even if they were modified.
 	Overwrite bool
-	// IsMovable, if not nil, reports whether the caller may move away an obstacle that is not a copy. Clear does not.
-	IsMovable func(name string) bool
 }
 
 func (r Rule) owns(name string) bool {
@@ -98,7 +96,7 @@ func (r Rule) Confirm(ctx context.Context, name string, want engine.SHA256, dige
 	}
 	err := r.AwaitFlushed(name)
 	if next := r.keptReceipt(old, want); err == nil && next != old {
-		err = notSaved(r.swap(old, next))
+		err = r.Swap(old, next)
 	}
 	if err == nil {
 		err = r.Flush()
@@ -128,14 +126,14 @@ func (r Rule) keptReceipt(old Receipt, content engine.SHA256) Receipt {
 	return next
 }
 
-// swap replaces a receipt, unless a commit has changed it or is about to.
-func (s *Receipts) swap(old, next Receipt) error {
+// Swap replaces a receipt, unless a commit has changed it or is about to.
+func (s *Receipts) Swap(old, next Receipt) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.commits[old.Name] != nil || s.Get(old.Name) != old {
 		return nil
 	}
-	return s.log.Put(next)
+	return notSaved(s.log.Put(next))
 }
 
 // A Deleter is a store that calls the Guard of its context before it deletes a file.

@@ -119,7 +119,7 @@ func largeFolder(b *testing.B, cfg Config) {
 	l.scan(b.Context())
 	lap("scan")
 	if l.watch != nil {
-		_ = l.watch.close()
+		_ = l.watch.Close()
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)

@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"io/fs"
 	"log/slog"
-	"os"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/defaultlog"
 	"github.com/zyremesh/go-zyre/internal/base/preset"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Defaults of Config.
@@ -34,6 +32,8 @@ type Config struct {
 	Reading                     func(is filemq.Entry) (ended func(filemq.SHA256))
 	Logger                      *slog.Logger
 
+	// NoScan keeps the store from looking for files by itself. It then knows those that a Tree has examined.
+	NoScan bool
 	// InMemory opens a store without a directory, and ignores Config.Dir. Such a store publishes
 	// linked files, and keeps delivered files in a limited amount of memory.
 	InMemory bool
@@ -41,15 +41,6 @@ type Config struct {
 	// journal. The journal cannot distinguish a later delivery from a local edit, so only that
 	// version counts as delivered. A digest is zero if the timestamps show an edit in place.
 	FirstDigests map[string]filemq.SHA256
-	// JournalIn, if it is not nil, is the directory of another open store, in which a read-only store keeps its journal.
-	// Such a store must not open files before its first scan has ended.
-	JournalIn *os.Root
-
-	// NeedsChangeTime makes the store read a file that has no change time, whatever its journal says.
-	NeedsChangeTime bool
-
-	// Digests, if it is not nil, saves reading linked files.
-	Digests hooks.DigestCache
 
 	// AnnouncesModes makes the entries of published files include their permission bits.
 	AnnouncesModes bool

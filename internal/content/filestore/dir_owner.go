@@ -81,7 +81,7 @@ func (s *Store) identify(dir string) {
 	}
 }
 
-// TreeOwner returns for whom a top directory was created or claimed, with StoreConfig.Archive. It returns ""
+// TreeOwner returns for whom a top directory was created or claimed, with Config.Archive. It returns ""
 // if that is unknown, or the directory has been replaced since. It takes no lock.
 func (s *Store) TreeOwner(dir string) string {
 	r := s.recordOf(dir)
@@ -102,17 +102,7 @@ func (s *Store) ClaimTree(dir, owner string) error {
 	return wrap(dir, s.ownedDirs.Put(ownedDir{Name: cmp.Or(r.Name, dir), Sender: r.Sender, Tree: owner, ID: s.dirID(dir)}))
 }
 
-// AdoptDir makes an existing directory count as created for the owner, unless it has another.
-func (s *Store) AdoptDir(ctx context.Context, dir string) error {
-	s.names.Lock()
-	defer s.names.Unlock()
-	if s.ownerOf(dir) != "" || !s.files.isDirectory(dir) {
-		return nil
-	}
-	return wrap(dir, s.recordDir(ctx, dir, false))
-}
-
-// HandOverDir does that regardless of its present owner. If it is shared with the files of others, it gains no
+// HandOverDir makes an existing directory count as created for the owner. If it is shared with the files of others, it gains no
 // permissions.
 func (s *Store) HandOverDir(ctx context.Context, dir string, isShared bool) error {
 	s.names.Lock()
@@ -149,6 +139,3 @@ func (s *Store) OwnsDir(ctx context.Context, dir string) (isOwn, isExclusive boo
 	r := s.recordOf(s.claimedName(dir))
 	return r.owner() == disk.OwnerMode(ctx), r.Sender == disk.OwnerMode(ctx)
 }
-
-// FlushOwners returns once the owners of all directories would survive a power cut.
-func (s *Store) FlushOwners() error { return s.ownedDirs.Sync() }

@@ -109,10 +109,11 @@ const batch = 1024
 
 // list calls visit for each entry of a directory, in any order. It follows no link among them.
 func (f directory) list(name string, visit func(fs.FileInfo)) (err error) {
-	dir := f.finder.OpenDir(name)
-	if dir == nil {
-		dir, err = f.root.Open(filepath.FromSlash(name))
+	open := f.root.Open
+	if f.finder != nil {
+		open = f.finder.OpenDir
 	}
+	dir, err := open(name)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package filestore
 import (
 	"cmp"
 	"context"
-	"io/fs"
 	"maps"
 	"slices"
 	"sync"
@@ -37,10 +36,6 @@ type record struct {
 	lastScan  uint64 // number of the last scan that found it
 	// isUnflushed means that the name or the content has changed since Open, and was not flushed since.
 	isUnflushed bool
-	// These are the fields of Indexed. They do not change after the first scan.
-	isUntouched bool
-	mode        fs.FileMode
-	group       uint32
 }
 
 // size returns the bytes of the file, or 0 if r is nil or a deletion.
@@ -316,13 +311,12 @@ func (x *index) forget() {
 	}
 }
 
-// snapshot returns the wanted records, sorted by path. It calls isWanted without a lock.
-func (x *index) snapshot(isWanted func(name string, isUntouched bool) bool) filemq.State {
+// snapshot returns the records, sorted by path.
+func (x *index) snapshot() filemq.State {
 	x.mu.Lock()
 	st := filemq.State{Revision: x.rev}
 	records := slices.AppendSeq(make([]*record, 0, len(x.records)), maps.Values(x.records))
 	x.mu.Unlock()
-	records = slices.DeleteFunc(records, func(r *record) bool { return !isWanted(r.entry.Path, r.isUntouched) })
 	order.Sort(records, func(a, b *record) int { return cmp.Compare(a.entry.Path, b.entry.Path) })
 	st.Entries = make([]filemq.Entry, len(records))
 	for i, r := range records {

@@ -20,11 +20,10 @@ import (
 
 // The store's own directory and its files.
 const (
-	ownDir            = formats.StoreDir
-	journalName       = ownDir + "/journal"
-	sourceJournalName = ownDir + "/source" // see Config.JournalIn
-	lockName          = ownDir + "/lock"
-	partDirName       = ownDir + "/part"
+	ownDir      = formats.StoreDir
+	journalName = ownDir + "/journal"
+	lockName    = ownDir + "/lock"
+	partDirName = ownDir + "/part"
 )
 
 // Loading a journal is faster if the index need not grow, so the size of the file serves as an estimate.
@@ -181,4 +180,14 @@ func (j *journal) close(all map[string]*record) error {
 		err = j.rewrite(all)
 	}
 	return errors.Join(err, disk.Flush(j.file), j.file.Close())
+}
+
+// JournalNames returns the names of all files and deletions in the journal of a directory, or none if it has no journal.
+func JournalNames(dir string) map[string]bool {
+	names := map[string]bool{}
+	if file, _, err := openDirect(filepath.Join(dir, journalName)); err == nil {
+		defer file.Close() // opened read-only
+		new(journal).replay(bufio.NewReader(file), func(r *record) { names[r.entry.Path] = true })
+	}
+	return names
 }

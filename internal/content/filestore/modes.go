@@ -364,3 +364,11 @@ func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry) (fs.FileInf
 	s.followTime(r, stampOf(info), e.ModTime)
 	return info, nil
 }
+
+// Limit returns the limit for the modes in the tree that contains a name.
+func (s *Store) Limit(name string) disk.Limit {
+	s.names.Lock()
+	defer s.names.Unlock()
+	limit, _ := s.limitOf(name) // After an error, no mode seems right, so they are all set again.
+	return limit
+}

@@ -41,7 +41,7 @@ func (s *Store) loadOwnedDirs() (err error) {
 	if s.cfg.Preserve == ExactModes && errors.Is(statErr, fs.ErrNotExist) {
 		err = s.inheritDirs()
 	}
-	s.PruneDirs()
+	s.pruneDirs()
 	return err
 }
 
@@ -107,7 +107,7 @@ func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 		return nil
 	}
 	s.forgetDir(dir)
-	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx), Mirror: fileguard.MirrorFrom(ctx).MarkOf(dir)}
+	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)}
 	if s.mayBeTop(dir) {
 		r.Tree = r.Sender
 	}
@@ -278,10 +278,10 @@ func (s *Store) removeDir(dir string) error {
 	return nil
 }
 
-// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
+// pruneDirs removes the empty directories that the store has created, unless Config.KeepDir
 // keeps them.
 // It also forgets directories that no longer exist.
-func (s *Store) PruneDirs() {
+func (s *Store) pruneDirs() {
 	s.names.Lock()
 	defer s.names.Unlock()
 	keep := s.cfg.KeepDir

@@ -229,9 +229,6 @@ func (l *scanner) read(ctx context.Context, name string, at fileState, r *record
 // digestAndAnnounce is like digest, but calls Config.Reading for a new large file. r is the previously
 // published record.
 func (l *scanner) digestAndAnnounce(ctx context.Context, next, r *record) error {
-	if l.s.recall(next) {
-		return nil
-	}
 	isPublished := r != nil && r.at == next.at
 	if l.s.cfg.Reading == nil || next.at.stamp.size < ReadingFrom || isPublished {
 		return l.digest(ctx, next, nil)
@@ -302,7 +299,6 @@ func (s *Store) digestOpen(ctx context.Context, file *os.File, r *record, shared
 		return errFileChanged
 	}
 	r.entry.Modes = s.announcedModes(info)
-	s.remember(r, info)
 	if !framing.HoldsFileTime(info.ModTime()) {
 		s.warnOfTime("only modification times from 1902 to 2485 can be copied", r.entry.Path, info.ModTime())
 	}

@@ -61,7 +61,7 @@ func (s *Store) hashSmall(name string, file *os.File, at fileState) *record {
 		return nil
 	}
 	r := &record{entry: filemq.Entry{Path: name, ModTime: at.stamp.modTime()}, at: at, exact: true}
-	if !s.recall(r) && s.digestOpen(context.Background(), file, r, nil) != nil {
+	if s.digestOpen(context.Background(), file, r, nil) != nil {
 		return nil // the scanner tries again, and reports the problem
 	}
 	return r

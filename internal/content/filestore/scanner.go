@@ -29,7 +29,7 @@ const manyPending = 100
 type scanner struct {
 	s           *Store
 	log         *slog.Logger
-	watch       *watch // nil if the directory is only scanned
+	watch       *Watch // nil if the directory is only scanned
 	watching    bool   // the system may be asked to report changes
 	linked      linkedFiles
 	spellings   spellings
@@ -79,7 +79,7 @@ func (l *scanner) rewatch() {
 
 func (l *scanner) unwatch() {
 	if l.watch != nil {
-		_ = l.watch.close() // notifications stop even if closing fails
+		_ = l.watch.Close() // notifications stop even if closing fails
 	}
 }
 
@@ -156,11 +156,11 @@ func (l *scanner) takeChanges(ctx context.Context) (all bool) {
 	if l.watch == nil {
 		return all
 	}
-	c := l.watch.fetch()
-	if c.stale {
+	c := l.watch.Fetch()
+	if c.Stale {
 		l.rewatch()
 	}
-	if all || c.stale || c.all {
+	if all || c.Stale || c.All {
 		return true
 	}
 	now := time.Now()
@@ -171,8 +171,8 @@ func (l *scanner) takeChanges(ctx context.Context) (all bool) {
 	if len(c.directories) > 0 {
 		l.reportDir(".")
 	}
-	l.s.addOtherForms(c.names)
-	for name, left := range c.names {
+	l.s.addOtherForms(c.Names)
+	for name, left := range c.Names {
 		file, _ := l.s.rules.published(name)
 		switch {
 		case !left && l.isPublished(name): // usually a file that the store has just received
@@ -414,7 +414,7 @@ const (
 // scan checks the whole directory, and returns when to do so again.
 func (l *scanner) scan(ctx context.Context) time.Time {
 	begin := time.Now()
-	if l.s.files.root == nil {
+	if l.s.files.root == nil || l.s.cfg.NoScan {
 		return begin.Add(math.MaxInt64)
 	}
 	l.scans++
@@ -444,9 +444,6 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 	if report := l.s.cfg.OnSkipped; report != nil {
 		report(l.skipped)
 	}
-	if l.scans == 1 && l.s.cfg.JournalIn != nil {
-		l.s.dropUnconfirmed()
-	}
 	// A scan does not see files added by Link, and the journal may contain some that are no longer
 	// linked.
 	mayBeStale := l.scans == 1 || len(l.s.links) > 0
@@ -467,7 +464,7 @@ func (l *scanner) pauseAfter(took time.Duration) time.Duration {
 	if l.watch == nil {
 		return pause
 	}
-	if err := l.watch.complete(); err != nil {
+	if err := l.watch.Complete(); err != nil {
 		l.logProblem(".", "cannot watch the whole directory, so it is scanned periodically", err)
 		return pause
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -106,21 +105,6 @@ const allNames = "."
 
 // Rescan makes the store examine all files, so that Settle also covers changes that it has not noticed yet.
 func (s *Store) Rescan() { s.checkSoon(allNames) }
-
-// Survey calls Rescan and Settle, and then returns all entries, including deletions, in no order.
-func (s *Store) Survey(ctx context.Context) (entries []hooks.Surveyed[filemq.Entry], err error) {
-	s.Rescan()
-	if err := s.Settle(ctx); err != nil {
-		return nil, err
-	}
-	s.index.mu.Lock()
-	defer s.index.mu.Unlock()
-	entries = make([]hooks.Surveyed[filemq.Entry], 0, len(s.index.records))
-	for _, r := range s.index.records {
-		entries = append(entries, hooks.Surveyed[filemq.Entry]{Entry: r.entry, Modes: r.entry.Modes, Revision: uint64(r.rev)})
-	}
-	return entries, nil
-}
 
 // Status returns how far the store has come in publishing its files.
 func (s *Store) Status() hooks.StoreStatus {

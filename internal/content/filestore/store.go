@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 
 // Store implements filemq.Store for a directory. It is safe for concurrent use.
@@ -55,12 +56,13 @@ type Store struct {
 	names     sync.Mutex
 	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
 
-	ownedDirs        *appendfile.Log[ownedDir] // nil in a source; changed with names held
-	emptyDirs        int                       // guarded by names; records in ownedDirs with emptyMark
-	probed           disk.Access               // guarded by names; zero until probeAccess has found it
-	openings         openings                  // guarded by names
-	hasWarnedOfChmod bool                      // guarded by names
-	rereads          map[string]reading        // guarded by names; the last call of reread for each name
+	ownedDirs        *appendfile.Log[ownedDir]    // nil in a source; changed with names held
+	feeders          *appendfile.Log[tree.Feeder] // guarded by names; nil until a Tree needs it
+	emptyDirs        int                          // guarded by names; records in ownedDirs with emptyMark
+	probed           disk.Access                  // guarded by names; zero until probeAccess has found it
+	openings         openings                     // guarded by names
+	hasWarnedOfChmod bool                         // guarded by names
+	rereads          map[string]reading           // guarded by names; the last call of reread for each name
 
 	mu         sync.Mutex
 	parts      map[string]*part   // guarded by mu; by path
@@ -169,9 +171,6 @@ func (s *Store) load() error {
 		}
 	}
 	s.links, err = openLinks(s.cfg.Links)
-	if other := s.cfg.JournalIn; err == nil && other != nil {
-		return s.loadJournal(directory{root: other}, sourceJournalName)
-	}
 	if err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
 	}
@@ -231,9 +230,6 @@ func (s *Store) loadJournal(in directory, name string) (err error) {
 			r.exact = false // It could also miss the next write.
 		}
 		noteFirstDigest(cfg.FirstDigests, r)
-		if cfg.NeedsChangeTime && !r.at.stamp.hasChangeTime() {
-			r.at.stamp.ctime = -1 // It matches no file.
-		}
 		// A Store with other settings may have written it. Such a file must not count as deleted.
 		isOtherKind := r.at.stamp.isLink && !s.files.hasLinks
 		isOtherName := s.rules != anyName && s.rules.check(r.entry.Path) != nil
@@ -251,6 +247,9 @@ func (s *Store) release() error {
 	err := s.index.close()
 	if s.ownedDirs != nil {
 		err = errors.Join(err, s.ownedDirs.Close())
+	}
+	if s.feeders != nil {
+		err = errors.Join(err, s.feeders.Close())
 	}
 	err = errors.Join(err, s.lock.Close())
 	if s.partDir.root != nil {
@@ -334,18 +333,11 @@ func (s *Store) checkOpen() error {
 // Snapshot implements filemq.Source. It waits for the first scan. Files that changed while no Store
 // was open may be reported later, by Changes.
 func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
-	entries, revision, err := s.SnapshotOf(ctx, func(string, bool) bool { return true })
-	return filemq.State{Revision: filemq.Revision(revision), Entries: entries}, err
-}
-
-// SnapshotOf is like Snapshot, but returns only the entries that isWanted selects.
-func (s *Store) SnapshotOf(ctx context.Context, isWanted func(name string, isUntouched bool) bool) ([]filemq.Entry, uint64, error) {
 	if err := s.wait(ctx); err != nil {
-		return nil, 0, err
+		return filemq.State{}, err
 	}
 	defer s.awaitGroup() // A client reports these files to its server as stored.
-	st := s.index.snapshot(isWanted)
-	return st.Entries, uint64(st.Revision), nil
+	return s.index.snapshot(), nil
 }
 
 // Changes implements filemq.Source.
@@ -389,7 +381,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		return wrap(name, err)
 	}
 	s.claimFile(name)
-	tombstone, err := s.remove(ctx, name, at, wasSeen)
+	tombstone, err := s.remove(name, at, wasSeen)
 	if err != nil || tombstone == nil {
 		return err
 	}
@@ -397,7 +389,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 }
 
 // remove is Delete without the flush. It returns the tombstone, even an earlier one, or nil for an unknown name.
-func (s *Store) remove(ctx context.Context, name string, at time.Time, wasSeen func(stamp) bool) (*record, error) {
+func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*record, error) {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -422,8 +414,7 @@ func (s *Store) remove(ctx context.Context, name string, at time.Time, wasSeen f
 	}
 	r = &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}}
 	s.index.put(r)
-	keeps := func(dir string) bool { return fileguard.MirrorFrom(ctx) != nil || s.keepsDir(dir) }
-	for _, dir := range s.files.prune(name, keeps) {
+	for _, dir := range s.files.prune(name, s.keepsDir) {
 		delete(s.caseExact, dir)
 		s.forgetDir(dir)
 	}

@@ -17,7 +17,7 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 		dir := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if l.watch != nil {
-			l.watch.add(dir)
+			l.watch.Add(dir)
 		}
 		l.reportDir(dir)
 		prefix := ""

@@ -13,6 +13,7 @@ import (
 	"github.com/fsnotify/fsnotify"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/virtual"
 )
 
 // canWatch is false where directories are only scanned.
@@ -39,9 +40,9 @@ const (
 	maxDirty = 4096 // names; with more, a scan is cheaper
 )
 
-// watch collects change notifications for a directory tree. They are only hints about what to check
+// A Watch collects change notifications for a directory tree. They are only hints about what to check
 // again. complete reports whether the whole tree is being watched.
-type watch struct {
+type Watch struct {
 	dir     string // the path for the system
 	rules   nameRules
 	watcher *fsnotify.Watcher
@@ -49,31 +50,44 @@ type watch struct {
 	done    chan struct{} // closed when the goroutine has ended
 
 	mu          sync.Mutex
-	changes     changes         // guarded by mu
+	changes     Changes         // guarded by mu
 	failed      error           // guarded by mu; why directories are not watched
 	directories map[string]bool // guarded by mu; watched directories, up to maxDirs
 }
 
-// changes are what a watch has collected.
-type changes struct {
-	names       map[string]bool // changed files and directories; true if the name was removed or renamed
+// Changes are what a watch has collected.
+type Changes struct {
+	Names       map[string]bool // changed files and directories; true if the name was removed or renamed
 	directories map[string]bool // watched directories that were removed
-	all         bool            // there are too many names, so everything has to be scanned
-	// stale means that a directory was renamed, or may have been. The system keeps watching it and
+	All         bool            // there are too many names, so everything has to be scanned
+	// Stale means that a directory was renamed, or may have been. The system keeps watching it and
 	// the directories in it, but under their old paths. So the watch has to be replaced.
-	stale bool
+	Stale bool
+	// IsGone means that the top directory was removed or renamed.
+	IsGone bool
 }
 
-func noChanges() changes { return changes{names: map[string]bool{}, directories: map[string]bool{}} }
+func noChanges() Changes { return Changes{Names: map[string]bool{}, directories: map[string]bool{}} }
+
+// NewWatch returns a Watch for all names in dir, or nil if this system has no usable notifications.
+func NewWatch(dir string) (*Watch, error) {
+	if !canWatch || virtual.Active() { // Blocking on notifications would stop virtual time.
+		return nil, nil
+	}
+	return newWatch(dir, anyName)
+}
+
+// Changed has a signal when there may be something to Fetch.
+func (w *Watch) Changed() <-chan struct{} { return w.wake }
 
 // newWatch starts the goroutine that receives change notifications. It fails if the system does not
 // support them, or its limit is reached.
-func newWatch(dir string, rules nameRules) (*watch, error) {
+func newWatch(dir string, rules nameRules) (*Watch, error) {
 	from, err := fsnotify.NewWatcher()
 	if err != nil {
 		return nil, nameLimit(err)
 	}
-	w := &watch{
+	w := &Watch{
 		dir: dir, rules: rules, watcher: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		changes: noChanges(), directories: map[string]bool{},
 	}
@@ -84,8 +98,8 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 	return w, nil
 }
 
-// close ends the goroutine and waits for it.
-func (w *watch) close() error {
+// Close ends the goroutine and waits for it.
+func (w *Watch) Close() error {
 	err := w.watcher.Close()
 	<-w.done
 	return err
@@ -125,27 +139,32 @@ func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
 }
 
 // take records the name of one change, if files of that name are published.
-func (w *watch) take(ev fsnotify.Event) {
+func (w *Watch) take(ev fsnotify.Event) {
 	rel, err := filepath.Rel(w.dir, ev.Name)
 	if err != nil {
 		w.markMissed()
 		return
 	}
 	name := filepath.ToSlash(rel)
-	if file, _ := w.rules.published(name); name == "." || w.rules.check(file) != nil {
+	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
+	if file, _ := w.rules.published(name); w.rules.check(file) != nil && (name != "." || !left) {
 		return
 	}
 	w.mu.Lock()
 	c := &w.changes
-	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
+	if name == "." {
+		c.IsGone = true
+		w.mu.Unlock()
+		return
+	}
 	if left && w.forget(name) {
 		c.directories[name] = true
-		c.stale = c.stale || ev.Has(fsnotify.Rename)
+		c.Stale = c.Stale || ev.Has(fsnotify.Rename)
 	}
-	if len(c.names) < maxDirty {
-		c.names[name] = c.names[name] || left
+	if len(c.Names) < maxDirty {
+		c.Names[name] = c.Names[name] || left
 	} else {
-		c.all = true
+		c.All = true
 	}
 	w.mu.Unlock()
 	w.wakeUp()
@@ -154,7 +173,7 @@ func (w *watch) take(ev fsnotify.Event) {
 // forget removes a deleted or renamed directory and its subdirectories from the watched set,
 // because a later directory with that name needs a new watch. It reports whether the directory was
 // watched. The caller must hold mu.
-func (w *watch) forget(name string) bool {
+func (w *Watch) forget(name string) bool {
 	if !w.directories[name] {
 		return false
 	}
@@ -167,17 +186,17 @@ func (w *watch) forget(name string) bool {
 }
 
 // markMissed records that changes were lost.
-func (w *watch) markMissed() {
+func (w *Watch) markMissed() {
 	w.mu.Lock()
-	w.changes.stale = true
+	w.changes.Stale = true
 	w.mu.Unlock()
 	w.wakeUp()
 }
 
-func (w *watch) wakeUp() { clock.Wake(w.wake) }
+func (w *Watch) wakeUp() { clock.Wake(w.wake) }
 
-// fetch returns the collected changes.
-func (w *watch) fetch() changes {
+// Fetch returns the collected changes.
+func (w *Watch) Fetch() Changes {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c := w.changes
@@ -185,9 +204,9 @@ func (w *watch) fetch() changes {
 	return c
 }
 
-// add watches one directory, which may be ".". The caller must scan it afterwards, because only
+// Add watches one directory, which may be ".". The caller must scan it afterwards, because only
 // later changes are reported.
-func (w *watch) add(name string) {
+func (w *Watch) Add(name string) {
 	w.mu.Lock()
 	known := w.directories[name]
 	full := len(w.directories) >= maxDirs
@@ -228,15 +247,15 @@ func nameLimit(err error) error {
 }
 
 // restart prepares for a scan that adds every directory again, in case that works now.
-func (w *watch) restart() {
+func (w *Watch) restart() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failed = nil
 }
 
-// complete returns nil if every added directory is watched. Otherwise, it returns the
+// Complete returns nil if every added directory is watched. Otherwise, it returns the
 // reason, and only a scan finds all changes.
-func (w *watch) complete() error {
+func (w *Watch) Complete() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.failed

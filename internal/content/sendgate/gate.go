@@ -11,19 +11,5 @@ type Func func(client string, key curve.Key, path, sha256 string) bool
 // Gate restricts an engine. Paused subscriptions call MaySend again at each Tick.
 type Gate struct {
 	MaySend Func
-	// MaySendModes is like MaySend, for a file that the client has, and of which it gets only the modes.
-	MaySendModes Func
-	// IsCurrent, if not nil, is asked once about each version that is due. If it returns true, the client is known
-	// to have the file with its modes, although it has not listed it.
-	IsCurrent Func
-	Only      []string // if not empty, a Tick resumes only the clients with these names
-	Repeats   []Repeat // a Tick queues them
-}
-
-// A Repeat asks for the present state of a path to be sent to a client, even if the server believes that it has that.
-type Repeat struct {
-	Client    string
-	Key       curve.Key
-	Path      string
-	OnlyModes bool
+	Only    []string // if not empty, a Tick resumes only the clients with these names
 }

@@ -82,6 +82,11 @@ func (d *Dirs) NoteTarget(name, at, file string) {
 		d.limits.Delete(name)
 		return
 	}
+	d.limits.Store(name, LimitOf(at, file))
+}
+
+// LimitOf returns the access that the directories of file allow, except for those that also contain the path at.
+func LimitOf(at, file string) disk.Access {
 	own := disk.ResolveExisting(filepath.Dir(at))
 	limit := disk.Access{Mode: fs.ModePerm, Group: disk.AnyGroup}
 	for dir := filepath.Dir(disk.ResolveExisting(file)); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -92,7 +97,7 @@ func (d *Dirs) NoteTarget(name, at, file string) {
 			limit = limit.Behind(disk.AccessOf(info))
 		}
 	}
-	d.limits.Store(name, limit)
+	return limit
 }
 
 // FileModes returns the modes of a file without the permissions that the directories of its target withhold.

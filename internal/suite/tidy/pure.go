@@ -23,7 +23,7 @@ var pure = map[string][]string{
 	"internal/base/disk/textfile":      {"read.go"},
 	"internal/base/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/base/framing":            nil,
-	"internal/content/mirror":          nil,
+	"internal/content/tree":            nil,
 	"internal/content/treeentry":       nil,
 	"internal/base/backoff":            nil,
 	"internal/content/idlewatch":       nil,

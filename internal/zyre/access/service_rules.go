@@ -13,6 +13,10 @@ import (
 // checks the verb Publish for each name.
 const ResultsService = "zyre-results"
 
+// MirrorService is the service through which both ends of a mirror call each other. The receiver checks the verb
+// Publish for each name, and the sender answers only those that it has called.
+const MirrorService = "zyre-mirror"
+
 const (
 	// offers is content.OfferService.
 	offers = "files"
@@ -39,7 +43,7 @@ func IsReservedService(name string) bool {
 	service, endpoint, _ := strings.Cut(name, ".")
 	layer, _, isLayer := strings.Cut(service, "/")
 	isLayerEndpoint := isLayer && slices.Contains(layerEndpoints[layer+"/"], endpoint)
-	return name == offers || name == ResultsService || isLayerEndpoint
+	return name == offers || name == ResultsService || name == MirrorService || isLayerEndpoint
 }
 
 // isOffer reports whether body has the form of content.Content.Offer.
@@ -75,7 +79,7 @@ func AllowsService(p *Policy, key curve.Key, verb Verb, name string, body []byte
 func MayOfferService(p *Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
 	isLayerService := isLayer && layerEndpoints[layer+"/"] != nil
-	isOwn := service == offers || service == ResultsService || isLayerService
+	isOwn := service == offers || service == ResultsService || service == MirrorService || isLayerService
 	return isOwn || p.Allows(key, Serve, service) || p.AllowsEndpoint(key, Serve, service)
 }
 

@@ -11,25 +11,6 @@ func mirrorPath(dir, sender string) string { return dir + "//" + Tag(sender) }
 // parentOf returns the directory of a path in the inbox, or "" for a top-level one.
 func parentOf(path string) string { return path[:max(strings.LastIndexByte(path, '/'), 0)] }
 
-// NoteMirror records the source that a sender mirrors as top: its tags, separated by spaces, or "" if it is unknown.
-func (e *Queue) NoteMirror(top File, sender, source string) {
-	dir := e.inbox.Path(top)
-	e.setMirror(mirrorPath(dir, sender), source, false)
-	// A first mirror of a parent would delete these copies too.
-	for dir = parentOf(dir); dir != "" && source != ""; dir = parentOf(dir) {
-		if _, isKnown := e.records[mirrorPath(dir, sender)]; !isKnown {
-			e.setMirror(mirrorPath(dir, sender), source, true)
-		}
-	}
-}
-
-func (e *Queue) setMirror(path, source string, isImplied bool) {
-	if _, isKnown := e.records[path]; isKnown || source != "" {
-		e.markAbsent(path) // which limits their number
-		e.setRecord(Record{Path: path, SHA256: NoContent, Directory: source, IsImplied: isImplied})
-	}
-}
-
 // HasOtherMirror reports whether the sender's copies in top are known to come from another source.
 func (e *Queue) HasOtherMirror(top File, sender, source string) bool {
 	own := e.inbox.Path(top)

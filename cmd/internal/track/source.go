@@ -1,0 +1,174 @@
+package track
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
+	"github.com/zyremesh/go-zyre/internal/content/mounts"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+)
+
+// The state of "zyre track" in its directories.
+const (
+	// idName is in the source, unless that is not written. Only the copies that are marked with its ID are deleted, so
+	// another disk at the same path deletes nothing.
+	idName = formats.StoreDir + "/id"
+	// digestsName is in the source with the ID appended or, with --mirror, in the destination.
+	digestsName = formats.StoreDir + "/digests"
+)
+
+// maxNamedSkips is how many skipped entries are logged by name.
+const maxNamedSkips = 10
+
+// A trackedSource is the source directory.
+type trackedSource struct {
+	*mirror.Source
+	tag      string            // see filestore.Tree
+	previous map[string]bool   // the files that it had when an earlier run ended
+	wasSeen  func(string) bool // see filestore.Tree; may be nil
+	open     *os.File          // keeps another directory from getting its inode
+	info     fs.FileInfo       // of open
+	report   func(filestore.Skipped)
+
+	// These belong to the goroutine that scans.
+	skipped    filestore.Skipped
+	isReported map[string]bool
+	impossible map[string]bool // the names that have had an error
+}
+
+func (t *Mirror) openSource(log *slog.Logger) (*trackedSource, error) {
+	s := &trackedSource{isReported: map[string]bool{}, impossible: map[string]bool{}, previous: map[string]bool{}}
+	s.report = transfer.ReportSkipped(log, t.Source, "pass --archive to copy links")
+	digests := ""
+	switch {
+	case t.Prune:
+		whole, _ := filepath.Abs(t.Source) // Without a working directory, nothing is copied either.
+		s.tag = tree.Tag(whole)
+		digests = filepath.Join(t.Dest, digestsName)
+	case !t.ReadOnly:
+		id, err := sourceID(t.Source)
+		if err != nil {
+			return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", disk.Explain(t.Source, err))
+		}
+		s.tag = "s" + id
+		s.wasSeen = wasInJournal(t.Source)
+		digests = filepath.Join(t.Source, digestsName+"-"+id)
+	}
+	s.Source = &mirror.Source{
+		Dir: t.Source, Exclude: t.Exclude.Patterns(), Digests: mirror.LoadDigests(digests, t.Source), Log: log, MayBeEmpty: !t.Prune,
+		Select: func(string) func(string, fs.FileInfo) fs.FileInfo {
+			return func(name string, info fs.FileInfo) fs.FileInfo { return s.choose(t, name, info) }
+		},
+		OnError: s.noteError,
+	}
+	s.Digests.TrustsTimes = !t.Prune
+	for _, name := range s.Digests.Names() {
+		s.previous[name] = true
+	}
+	var err error
+	if s.open, err = os.Open(t.Source); err != nil {
+		return nil, err
+	}
+	if s.info, err = s.open.Stat(); err != nil {
+		return nil, errors.Join(err, s.open.Close())
+	}
+	return s, nil
+}
+
+// sourceID returns the ID of a source, and creates one if it has none.
+func sourceID(dir string) (string, error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close() // Its files are closed.
+	if info, err := root.Lstat(idName); err == nil && info.Mode().IsRegular() && info.Size() == tree.TagSize {
+		id, err := root.ReadFile(idName)
+		return tree.Tag(string(id)), err
+	}
+	if err := disk.Mkdir(root, formats.StoreDir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return "", err
+	}
+	_ = root.WriteFile(formats.StoreDir+"/.gitignore", []byte("*\n"), 0o600) // After an error, git merely lists our state.
+	id := tree.Tag(rand.Text())
+	return tree.Tag(id), disk.Replace(root, idName, 0o600, func(w io.Writer) error {
+		_, err := io.WriteString(w, id)
+		return err
+	})
+}
+
+// wasInJournal returns the filestore.Tree.WasSeen for a source in which releases up to 0.10.0 have kept a journal.
+func wasInJournal(dir string) func(string) bool {
+	load := sync.OnceValues(func() (map[string]bool, *mounts.Watch) {
+		points, err := mounts.Open(dir)
+		if err != nil { // Any name may be on a disk that is missing.
+			return nil, points
+		}
+		return filestore.JournalNames(dir), points
+	})
+	return func(name string) bool {
+		names, points := load()
+		return names[name] && points.Lost(name) == ""
+	}
+}
+
+func (s *trackedSource) choose(t *Mirror, name string, info fs.FileInfo) fs.FileInfo {
+	isLink := info.Mode().Type() == fs.ModeSymlink
+	switch {
+	case t.Exclude.Match(name, info.IsDir()) || (info.Name() == formats.StoreDir && info.IsDir()):
+		return nil
+	case info.IsDir() || info.Mode().IsRegular() || (isLink && t.Archive):
+		return info
+	case s.isReported[name]:
+		return nil
+	case isLink:
+		s.skipped.Links++
+	default:
+		s.skipped.Special++
+	}
+	if s.isReported[name] = true; s.skipped.Links+s.skipped.Special <= maxNamedSkips {
+		s.Log.Warn("file skipped", "file", name, "error", "it is a device, a pipe, a socket or, without --archive, a symbolic link")
+	}
+	return nil
+}
+
+func (s *trackedSource) noteError(name string, err error) {
+	if !s.impossible[name] {
+		s.Log.Warn("cannot copy an entry", "file", name, "error", err)
+	}
+	s.impossible[name] = true
+}
+
+// uncopied returns the names that a snapshot lacks because of an error.
+func (s *trackedSource) uncopied(snapshot *mirror.Snapshot) (names []string) {
+	for name := range s.impossible {
+		e := snapshot.Listing.Get(name)
+		if _, err := os.Lstat(filepath.Join(s.Dir, name)); (e == nil && err == nil) || (e != nil && e.Kind == tree.Unknown) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// isMoved reports whether another directory, or none, is at the path of the source.
+func (s *trackedSource) isMoved() bool {
+	now, err := os.Stat(s.Dir)
+	return err != nil || !os.SameFile(s.info, now)
+}
+
+func (s *trackedSource) close() {
+	s.Source.Close()
+	_ = s.open.Close() // opened read-only
+}

@@ -1,0 +1,253 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+)
+
+const (
+	// maxWrites is how many entries are changed concurrently, so that they share flushes.
+	maxWrites = 192
+	// maxReportedFailures limits the results of a round other than Stored. Its summary counts all.
+	maxReportedFailures = 1000
+)
+
+// An applier performs a plan.
+type applier struct {
+	*Round
+	session *Session
+	plan    *tree.Plan
+
+	mu           sync.Mutex
+	pending      map[string]string    // guarded by mu, like all below and Round.summary; the next Session.pending
+	isNeeded     map[tree.Digest]bool // the content of the files that have failed
+	isHeld       map[string]bool      // the directories that still contain something that was to go
+	results      []Result             // not reported yet
+	reported     time.Time
+	created      []string            // empty directories
+	readers      map[string]int      // for each copy, the unfinished puts that read it
+	pinned       map[string]*os.File // the copies that are read after they have lost their names
+	removed      map[*tree.Local]bool
+	progressed   time.Time  // see noteProgress
+	hasLeftovers bool       // a copy that the source lacks stays for now
+	isLastTry    bool       // the deletions have been made
+	again        []tree.Put // those that may succeed after the deletions
+}
+
+// apply performs a plan for some entries of the source, and remembers in s what is left.
+func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source tree.Listing) error {
+	a := &applier{
+		Round: r, session: s, plan: plan, pending: map[string]string{}, isNeeded: map[tree.Digest]bool{},
+		isHeld: map[string]bool{}, readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
+	}
+	defer a.unpin()
+	a.noteUnplanned(source)
+	for i := range plan.Restrict {
+		a.end(&plan.Restrict[i], r.Tree.SetDir(ctx, &plan.Restrict[i], false))
+	}
+	each(ctx, plan.Touch, maxWrites, func(pair tree.Pair) {
+		if err := r.Tree.Touch(ctx, a.entry(pair.Entry), pair); err != nil {
+			a.end(pair.Entry, err)
+			a.hold(pair.Name)
+		}
+	})
+	err := a.store(ctx)
+	if err == nil {
+		a.remove(ctx, plan.Delete)
+		a.open(ctx)
+		err = cmp.Or(ctx.Err(), r.Tree.Flush(a.created))
+	}
+	a.flushResults()
+	if err != nil {
+		if s.previous != nil { // Some of these may have the new content now, which the source could undo.
+			for name := range r.changed {
+				s.pending[name] = cmp.Or(a.pending[name], s.pending[name])
+			}
+		}
+		return err
+	}
+	s.previous = r.Listing
+	s.pending = a.pending
+	if r.due == nil {
+		r.feeder.IsSettled = !a.hasLeftovers
+		return r.record()
+	}
+	return nil
+}
+
+// each calls do for the items, up to limit at a time, until ctx is done.
+func each[T any](ctx context.Context, items []T, limit int, do func(T)) {
+	var taken atomic.Int64
+	var workers sync.WaitGroup
+	for range min(limit, len(items)) {
+		workers.Go(func() {
+			for n := taken.Add(1); n <= int64(len(items)) && ctx.Err() == nil; n = taken.Add(1) {
+				do(items[n-1])
+			}
+		})
+	}
+	workers.Wait()
+}
+
+// entry converts an entry for the store.
+func (a *applier) entry(e *tree.Entry) filemq.Entry {
+	return a.Tree.Entry(e, func(dir string) *tree.Entry { return cmp.Or(a.plan.Dirs[dir], a.Listing.Get(dir)) })
+}
+
+// noteUnplanned records the outcomes of the entries for which the plan has no change.
+func (a *applier) noteUnplanned(source tree.Listing) {
+	for i := range source {
+		if e := &source[i]; a.policy.IsDue(e.Name) {
+			a.end(e, a.refusal(e))
+		}
+	}
+	for _, pair := range a.plan.Blocked {
+		a.end(pair.Entry, a.whyBlocked(pair))
+	}
+	for _, pair := range a.plan.Waiting {
+		a.end(pair.Entry, errWaiting)
+	}
+	for _, name := range a.plan.Closed {
+		a.pending[name] = ""
+	}
+	for _, l := range a.plan.Extra {
+		if l.IsCopy() && l.LostDisk == "" && a.policy.IsDue(l.Name) && !a.IsPlain { // A file needs its content.
+			a.pending[l.Name] = ""
+			a.hasLeftovers = true
+		}
+	}
+}
+
+var errWaiting = errors.New("it keeps changing")
+
+// end records that an entry has failed, unless err is nil. The user hears of each reason once.
+func (a *applier) end(e *tree.Entry, err error) {
+	if err == nil || errors.Is(err, context.Canceled) {
+		return
+	}
+	result := Result{Name: e.Name, Outcome: Failed, Reason: err.Error()}
+	a.mu.Lock()
+	switch isStale := errors.Is(err, filemq.ErrContent) || errors.Is(err, filemq.ErrChanged); {
+	case errors.Is(err, errWaiting) || (isStale && e.Kind != tree.File):
+		result = Result{Name: e.Name, Outcome: Waiting}
+		a.summary.Waiting++
+	case isStale:
+		result = Result{Name: e.Name, Outcome: Changed}
+		a.summary.Waiting++
+	case errors.Is(err, filemq.ErrDeclined):
+		result.Outcome = Declined
+		a.summary.Declined++
+	default:
+		a.summary.Failed++
+	}
+	a.pending[e.Name] = result.Reason
+	if len(a.pending) <= maxReportedFailures {
+		a.addResult(result)
+	}
+	a.mu.Unlock()
+	if result.Reason != "" && result.Reason != a.session.pending[e.Name] {
+		out := a.Tree.Entry(e, nil)
+		out.Deleted = a.Listing.Get(e.Name) == nil
+		a.Tree.Keeper.Notify(filemq.Event{Kind: filemq.Failed, Entry: out, Reason: result.Reason, Err: err})
+	}
+}
+
+// addResult reports a result soon. The caller must hold mu.
+func (a *applier) addResult(result Result) {
+	const maxDelay = 100 * time.Millisecond
+	if a.results = append(a.results, result); len(a.results) >= maxBatch || time.Since(a.reported) > maxDelay {
+		a.flushResults()
+	}
+}
+
+func (a *applier) flushResults() {
+	if len(a.results) > 0 {
+		a.Report(Report{Results: a.results})
+	}
+	a.results = nil
+	a.reported = time.Now()
+}
+
+// hold keeps the directories of a name from gaining permissions.
+func (a *applier) hold(name string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for name != "" {
+		name = tree.Parent(name)
+		a.isHeld[name] = true
+	}
+}
+
+// remove performs removals: the files concurrently, and then the directories in order.
+func (a *applier) remove(ctx context.Context, all []tree.Removal) {
+	isDir := func(r tree.Removal) bool { return r.Kind == tree.Dir }
+	each(ctx, slices.DeleteFunc(slices.Clone(all), isDir), maxWrites, func(r tree.Removal) { a.removeOne(ctx, r) })
+	each(ctx, slices.DeleteFunc(slices.Clone(all), func(r tree.Removal) bool { return !isDir(r) }), 1, func(r tree.Removal) { a.removeOne(ctx, r) })
+}
+
+func (a *applier) removeOne(ctx context.Context, r tree.Removal) {
+	a.mu.Lock()
+	isSurplus := a.Listing.Get(r.Name) == nil
+	isDone := a.removed[r.Local]
+	// A directory that stays for such a file must be removed later.
+	isKept := isSurplus && ((r.Kind == tree.File && a.isNeeded[r.Digest] && a.pinned[r.Name] == nil) || (r.Kind == tree.Dir && r.Action == tree.Delete && a.isHeld[r.Name]))
+	if isKept && !isDone {
+		a.pending[r.Name] = ""
+		a.hasLeftovers = true
+	}
+	a.mu.Unlock()
+	if isDone {
+		return
+	}
+	if isKept {
+		a.hold(r.Name)
+		return
+	}
+	err := a.Tree.Remove(ctx, r)
+	if err != nil {
+		a.hold(r.Name)
+	}
+	a.mu.Lock()
+	delete(a.pending, r.Name)
+	a.removed[r.Local] = true
+	staysForGood := errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV)
+	isDeleted := err == nil && r.Kind == tree.File && r.Owner != tree.User && !r.IsModified
+	if isDeleted {
+		a.summary.Deleted++
+	} else if staysForGood && r.Owner == tree.Own {
+		a.summary.warn("keeping %s, which the source lacks, because the copy was modified, or cannot be moved aside", a.Top, []string{r.Name})
+	}
+	a.mu.Unlock()
+	switch {
+	case isDeleted || (err == nil && r.Kind == tree.Gone && r.Digest != tree.Digest{}):
+		a.Tree.Keeper.Notify(filemq.Event{Kind: filemq.Deleted, Entry: filemq.Entry{Path: a.Tree.Name(r.Name), Deleted: true}})
+	case r.Owner == tree.Own && !staysForGood:
+		a.end(&r.Entry, err)
+	case !staysForGood && isSurplus && err != nil: // The sender must not learn the name.
+		a.end(&tree.Entry{Kind: tree.Dir}, errors.New("cannot move a file of the user aside: see the permissions and the free space of the inbox"))
+	}
+}
+
+// open gives directories their final permissions, except those that have kept something that was to go.
+func (a *applier) open(ctx context.Context) {
+	for _, pair := range a.plan.Open {
+		switch {
+		case a.changed != nil && !a.changed[pair.Name]:
+		case a.isHeld[pair.Name] || ctx.Err() != nil:
+			a.pending[pair.Name] = ""
+		default:
+			a.end(pair.Entry, a.Tree.SetDir(ctx, pair.Entry, true))
+		}
+	}
+}

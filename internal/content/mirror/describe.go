@@ -1,0 +1,111 @@
+package mirror
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+)
+
+// describe adds the warnings about what a plan leaves different. They name only what is or was the sender's.
+func (r *Round) describe(plan *tree.Plan) {
+	var unmounted, kept, users []string
+	for _, l := range plan.Extra {
+		switch {
+		case l.Kind == tree.Dir:
+		case l.Owner == tree.Own && l.LostDisk != "":
+			unmounted = append(unmounted, l.Name)
+		case l.Owner == tree.Own:
+			kept = append(kept, l.Name)
+		case r.Previous != nil && r.Previous(l.Name):
+			users = append(users, l.Name)
+		}
+	}
+	s, top := &r.summary, r.Top
+	s.Had = plan.Same
+	s.warn("keeping %s, which the source lacks, because the original disk is no longer mounted there", top, unmounted)
+	s.warn("keeping %s, which was deleted at the source, because it is not a copy", top, users)
+	if r.IsPlain {
+		s.warn("keeping %s, which the source lacks, because the copy was modified, or this source has no record of its deletion", top, kept)
+	} else {
+		s.warn("keeping %s, which the source lacks, because the copy was modified, or a file that has not arrived needs its content", top, kept)
+	}
+	s.warn("%s stays private while it contains something that is not as in the source", top, plan.Closed)
+	if r.Tree.Policy.Exact && !r.policy.Exact {
+		s.Warnings = append(s.Warnings, "--exact has no effect, because this mirror has not created the directory: hand it over with --adopt")
+	}
+	if r.IsAudit {
+		s.warn("%s was changed in the copy, and stays so until it changes at the source, or either end restarts", top, plan.Drifted)
+	}
+	if r.due == nil && r.Previous == nil {
+		s.warn("--mirror will not update or delete %s, which is identical to its source but is not this sender's copy: "+
+			"to take it over, restart that receiver with --adopt (if it has that flag already, run it once without it first)", top, plan.Unowned)
+	}
+}
+
+// maxBatch limits the results or differences in one Report.
+const maxBatch = 256
+
+// check reports the differences that a plan has found.
+func (r *Round) check(plan *tree.Plan, local []tree.Local) {
+	all, unnamed := plan.Differences(&r.policy)
+	for i := range r.Listing {
+		if e := &r.Listing[i]; r.refusal(e) != nil {
+			all = append(all, tree.Difference{Name: e.Name, Kind: tree.Refused})
+		}
+	}
+	order.SortStable(all, func(a, b tree.Difference) int { return strings.Compare(a.Name, b.Name) })
+	all = slices.CompactFunc(all, func(a, b tree.Difference) bool { return a.Name == b.Name })
+	for batch := range slices.Chunk(all, maxBatch) {
+		r.Report(Report{Differences: batch})
+	}
+	r.summary.Unnamed = unnamed
+	if !r.ownsTop {
+		r.summary.Unnamed = r.countBlindly(local)
+	}
+	var blocked []string
+	for _, pair := range plan.Blocked {
+		blocked = append(blocked, pair.Name)
+	}
+	r.summary.warn("a run cannot store %s, because something that is not the sender's unmodified copy is in the way", r.Top, blocked)
+}
+
+// countBlindly returns 1 if a directory of the user has a surplus entry that is not the sender's, and otherwise 0.
+// With wildcards and an exact count, repeated checks would spell out the names there.
+func (r *Round) countBlindly(local []tree.Local) int {
+	literal := slices.DeleteFunc(slices.Clone(r.Excludes), func(p Pattern) bool { return strings.ContainsAny(p.Glob, "*?[{") })
+	for i := range local {
+		if l := &local[i]; l.Owner != tree.Own && r.Listing.Get(l.Name) == nil && !literal.Cover(l.Name, l.Kind == tree.Dir) {
+			return 1
+		}
+	}
+	return 0
+}
+
+// refusal returns why a file of the source is not the sender's to publish, or nil.
+func (r *Round) refusal(e *tree.Entry) error {
+	if !e.Kind.HasContent() {
+		return nil
+	}
+	return r.Tree.Keeper.Refusal(r.Tree.Name(e.Name), false)
+}
+
+// whyBlocked returns the error of an entry that something is in the way of.
+func (r *Round) whyBlocked(pair tree.Pair) error {
+	l := pair.Old
+	isFile := l != nil && l.Kind == tree.File && pair.Kind != tree.Dir
+	switch {
+	case isFile && l.Owner == tree.Other:
+		return errtext.New("another sender has delivered the file of that name: choose another name with --as, or replace it with zyre publish --force", fileguard.ErrForeign)
+	case isFile && l.Owner != tree.User && !r.policy.Overwrite:
+		return fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", fileguard.ErrChanged)
+	case r.policy.InTheWay == tree.Keep && r.Tree.IsSenders:
+		return errors.New("files that the mirror cannot delete are in the way: move them elsewhere, or use zyre receive --overwrite, which moves your own files aside")
+	}
+	return errors.New("files that the mirror cannot delete are in the way: move them elsewhere")
+}

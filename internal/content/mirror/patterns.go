@@ -1,0 +1,70 @@
+package mirror
+
+import (
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+)
+
+// MaxAlternatives limits the commas in a pattern, because each pair of braces multiplies the time to match it.
+const MaxAlternatives = 32
+
+// A Pattern is a normalized argument of --exclude.
+type Pattern struct {
+	Glob       string `json:"glob"`
+	IsAnchored bool   `json:"anchored,omitempty"` // it matches the whole name, and not only the last segment
+	IsForDirs  bool   `json:"dirs,omitempty"`
+}
+
+// Matches reports whether the pattern matches a name in normalization form C. It ignores the parents.
+func (p Pattern) Matches(name string, isDir bool) bool {
+	if !p.IsAnchored {
+		name = path.Base(name)
+	}
+	return (isDir || !p.IsForDirs) && doublestar.MatchUnvalidated(p.Glob, name)
+}
+
+// Patterns say which names a mirror leaves out.
+type Patterns []Pattern
+
+// Cover reports whether a name, or one of its parents, is excluded.
+func (all Patterns) Cover(name string, isDir bool) bool {
+	if len(all) == 0 {
+		return false
+	}
+	for name = norm.NFC.String(name); name != ""; name = tree.Parent(name) {
+		if slices.ContainsFunc(all, func(p Pattern) bool { return p.Matches(name, isDir) }) {
+			return true
+		}
+		isDir = true
+	}
+	return false
+}
+
+// areValid reports whether the patterns of a peer are well-formed.
+func (all Patterns) areValid() bool {
+	return !slices.ContainsFunc(all, func(p Pattern) bool {
+		return strings.Count(p.Glob, ",") > MaxAlternatives || !doublestar.ValidatePattern(p.Glob)
+	})
+}
+
+// String returns the patterns as in tree.Feeder.Excludes.
+func (all Patterns) String() string {
+	if len(all) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(all) // It has only strings and flags.
+	return string(text)
+}
+
+// feederExcludes reports whether a mirror excludes one of its directories.
+func feederExcludes(f tree.Feeder, dir string) bool {
+	var all Patterns
+	return json.Unmarshal([]byte(f.Excludes), &all) == nil && all.Cover(dir, true)
+}

@@ -1,0 +1,74 @@
+package mirror
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
+)
+
+// A Request asks for a round.
+type Request struct {
+	filestore.Claim
+	Run      string   `json:"run"`    // identifies the process of the sender
+	Source   string   `json:"source"` // see tree.Feeder
+	Excludes Patterns `json:"excludes,omitempty"`
+	Bare     []string `json:"bare,omitempty"` // see Snapshot
+	Stays    bool     `json:"stay,omitempty"` // more rounds follow
+	IsAudit  bool     `json:"audit,omitempty"`
+}
+
+// Outcome is what has become of an entry.
+type Outcome string
+
+// The outcomes.
+const (
+	Stored   Outcome = "stored"
+	Failed   Outcome = "failed"
+	Declined Outcome = "declined" // the receiver does not want it
+	Changed  Outcome = "changed"  // the source no longer has the listed content
+	Waiting  Outcome = "waiting"  // it is still being written
+)
+
+// A Result is the outcome of an entry that had to be sent.
+type Result struct {
+	Name    string  `json:"name"`
+	Outcome Outcome `json:"is"`
+	Had     int64   `json:"had,omitempty"` // bytes that were there already
+	Reason  string  `json:"reason,omitempty"`
+}
+
+// A Report is news of a round.
+type Report struct {
+	Needs       int64             `json:"needs,omitempty"` // the bytes of the files that the copy lacks
+	Results     []Result          `json:"results,omitempty"`
+	Differences []tree.Difference `json:"differences,omitempty"` // of a check
+	Summary     *Summary          `json:"summary,omitempty"`     // ends the round
+}
+
+// A Summary is the result of a round. Its numbers count files and links.
+type Summary struct {
+	Sent    int `json:"sent,omitempty"`
+	Had     int `json:"had,omitempty"` // under that name or another
+	Deleted int `json:"deleted,omitempty"`
+	Adopted int `json:"adopted,omitempty"`
+
+	Failed   int `json:"failed,omitempty"`
+	Declined int `json:"declined,omitempty"`
+	Waiting  int `json:"waiting,omitempty"` // includes the outcome Changed
+
+	Unnamed  int      `json:"unnamed,omitempty"` // for a check, the surplus entries that are not the sender's
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// IsComplete reports whether the round has left nothing to do.
+func (s *Summary) IsComplete() bool { return s.Failed+s.Declined+s.Waiting == 0 }
+
+// warn adds a warning about some names, unless there are none. format gets the first name, and how many more there are.
+func (s *Summary) warn(format, top string, names []string) {
+	if len(names) > 0 {
+		s.Warnings = append(s.Warnings, fmt.Sprintf(format, verdict.AndMore(tree.Join(top, slices.Min(names)), len(names)-1)))
+	}
+}

@@ -1,0 +1,216 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/mounts"
+	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+)
+
+// A Source lists a directory. Set its exported fields before the first scan, and call Close after the last. Only
+// Doubt may be called concurrently with another method.
+type Source struct {
+	Dir     string
+	Exclude Patterns
+	Digests *Digests
+	Log     *slog.Logger
+
+	// Select returns the function that decides about the entries of a directory. That returns what stands for an
+	// entry: itself, the file to which a link leads, or nil to leave it out. It must leave out what Exclude covers.
+	Select func(dir string) func(name string, info fs.FileInfo) fs.FileInfo
+	// OnError is told of an entry that is left out because of an error.
+	OnError func(name string, err error)
+
+	MaxEntries int  // limits the files, and separately the directories; 0 means no limit
+	MayBeEmpty bool // otherwise, an empty directory counts as missing
+
+	isStanding bool     // Follow is running
+	replaced   []string // see Snapshot
+	last       *Snapshot
+	root       fs.FileInfo // as of last
+	watch      *filestore.Watch
+	watchErr   error
+	changing   map[string]change // the files that are not settled
+	nextScan   time.Time         // of everything
+	nextReread time.Time         // of the files whose versions may miss a write
+	nextSave   time.Time         // of the digests
+
+	mu      sync.Mutex
+	doubted map[string]bool // guarded by mu; see Doubt
+}
+
+// A Snapshot is the result of a scan. It is never modified.
+type Snapshot struct {
+	Dir     string
+	Listing tree.Listing
+	Disks   tree.Disks
+	Bare    []string // the tags of the directories at and above Dir that are not mount points
+	// Replaced lists the entries that are Unknown only because they were replaced during the scan.
+	Replaced []string
+}
+
+// CheckSource returns an error that matches fs.ErrNotExist if dir is missing, or looks like an unused mount point.
+func CheckSource(dir string) error {
+	f, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer f.Close() // opened read-only
+	for {
+		names, err := f.Readdirnames(1)
+		switch {
+		case err == io.EOF:
+			return errtext.New(dir+" is empty, so --mirror deletes nothing: mount its disk, or remove the copy yourself", fs.ErrNotExist)
+		case err != nil || (names[0] != "lost+found" && !treeentry.IsState(names[0])):
+			return err
+		}
+	}
+}
+
+// disks returns the fields Disks and Bare of a snapshot.
+func (s *Source) disks() (disks tree.Disks, bare []string) {
+	present, _ := mounts.Open("") // Without a directory, it cannot fail.
+	points, top := present.Points(), disk.ResolveExisting(s.Dir)
+	disks = tree.Disks{}
+	for point := range points {
+		if name, isBelow := strings.CutPrefix(point, top+"/"); isBelow && !s.Exclude.Cover(name, true) {
+			disks[name] = tree.Tag(point)
+		}
+	}
+	for ; !points[top] && top != filepath.Dir(top); top = filepath.Dir(top) {
+		bare = append(bare, tree.Tag(top))
+	}
+	disks[""] = tree.Tag(filepath.ToSlash(top[len(filepath.VolumeName(top)):]))
+	return disks, bare
+}
+
+// Doubt makes the next scan read a file again, because its content does not match its entry.
+func (s *Source) Doubt(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.doubted == nil {
+		s.doubted = map[string]bool{}
+	}
+	s.doubted[name] = true
+}
+
+// Scan lists the directory. Later calls examine only what may have changed. They return the same snapshot if nothing has.
+func (s *Source) Scan(ctx context.Context) (*Snapshot, error) {
+	began := time.Now()
+	root, err := os.Stat(s.Dir)
+	if err = cmp.Or(err, fileguard.CheckPath(s.Dir)); err == nil && !s.MayBeEmpty {
+		err = CheckSource(s.Dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	next := &Snapshot{Dir: s.Dir}
+	next.Disks, next.Bare = s.disks()
+	tops := s.takeChanges(root, next.Disks, began)
+	isFull := slices.Contains(tops, "")
+	if next.Listing, err = s.list(ctx, tops); err == nil && !s.MayBeEmpty {
+		err = CheckSource(s.Dir)
+	}
+	if after, _ := s.disks(); err == nil && !maps.Equal(after, next.Disks) {
+		err = fmt.Errorf("a disk in %s has just been mounted or unmounted", s.Dir)
+	}
+	if err != nil {
+		s.root = nil // The next scan starts over.
+		return nil, err
+	}
+	if isFull {
+		s.root = root
+		s.Digests.keepOnly(next.Listing)
+		s.schedule(time.Since(began))
+	}
+	next.Replaced = s.replaced
+	if s.last == nil || len(s.last.Replaced) > 0 || !slices.Equal(s.last.Listing, next.Listing) || !maps.Equal(s.last.Disks, next.Disks) {
+		s.last = next
+	}
+	return s.last, nil
+}
+
+// takeChanges returns the names that must be examined, each with everything below it.
+func (s *Source) takeChanges(root fs.FileInfo, disks tree.Disks, now time.Time) (tops []string) {
+	s.mu.Lock()
+	names := s.doubted
+	s.doubted = map[string]bool{}
+	s.mu.Unlock()
+	isStale := s.isReplaced(root) || !maps.Equal(disks, s.last.Disks)
+	isFull := isStale || (s.isStanding && now.After(s.nextScan))
+	rereads := isFull && s.last != nil && now.After(s.nextReread)
+	if len(names) > 0 || rereads {
+		s.Digests.doubt(func(name string, r digestRecord) bool { return names[name] || (rereads && !r.isSure) })
+	}
+	if rereads {
+		s.nextReread = time.Time{}
+	}
+	if names == nil {
+		names = map[string]bool{}
+	}
+	for name := range s.changing {
+		names[name] = true
+	}
+	if s.watch != nil {
+		changes := s.watch.Fetch()
+		isStale = isStale || changes.Stale || changes.IsGone
+		isFull = isFull || isStale || changes.All
+		for name := range changes.Names {
+			names[name] = true
+		}
+	}
+	if isStale && s.isStanding {
+		s.rewatch()
+	}
+	if isFull {
+		return []string{""}
+	}
+	return tree.Tops(names)
+}
+
+// isReplaced reports whether the directory is another one than at the last full scan, or has other permissions.
+func (s *Source) isReplaced(root fs.FileInfo) bool {
+	return s.root == nil || !os.SameFile(s.root, root) || disk.AccessOf(s.root) != disk.AccessOf(root)
+}
+
+// Close ends the notifications, and saves the digests.
+func (s *Source) Close() {
+	if s.watch != nil {
+		_ = s.watch.Close() // Notifications stop even if that fails.
+	}
+	s.save()
+}
+
+func (s *Source) save() {
+	if err := s.Digests.Save(); err != nil && !errors.Is(err, fs.ErrNotExist) { // The directory may have been removed.
+		s.Log.Warn("cannot save the digests, so the next run reads the files again", "error", err)
+	}
+}
+
+// Files returns the number of files and links. s may be nil.
+func (s *Snapshot) Files() (n int) {
+	for i := 0; s != nil && i < len(s.Listing); i++ {
+		if s.Listing[i].Kind.HasContent() {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,78 @@
+package tree
+
+// A Difference is an entry in which a copy differs from its source.
+type Difference struct {
+	Name  string `json:"name"`
+	IsDir bool   `json:"dir,omitempty"`
+	Kind  string `json:"kind"`
+}
+
+// The kinds of differences, as "publish --mirror --check" prints them.
+const (
+	Missing      = "missing"
+	OtherContent = "other-content"
+	OtherType    = "other-type"
+	OtherMode    = "other-mode"
+	ToDelete     = "to-delete"
+	Extra        = "extra"
+	Unreadable   = "unreadable"
+	Refused      = "refused"
+)
+
+// Differences lists what a plan has found, except for times. It names only the sender's entries, and counts the others.
+func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
+	add := func(e *Entry, kind string) { all = append(all, Difference{e.Name, e.Kind == Dir, kind}) }
+	addSurplus := func(l *Local, kind string) {
+		switch {
+		case l.Kind == Gone:
+		case l.Owner == Own:
+			add(&l.Entry, kind)
+		default:
+			unnamed++
+		}
+	}
+	for _, put := range p.Put {
+		add(put.Entry, Pair{put.Entry, put.Old}.kind())
+	}
+	for _, pairs := range [...][]Pair{p.Blocked, p.Waiting} {
+		for _, pair := range pairs {
+			add(pair.Entry, pair.kind())
+		}
+	}
+	for _, pair := range p.Touch {
+		if policy.ModeOf(pair.Entry, pair.Old) != pair.Old.Mode {
+			add(pair.Entry, OtherMode)
+		}
+	}
+	for i := range p.Restrict {
+		add(&p.Restrict[i], OtherMode)
+	}
+	for _, pair := range p.Open {
+		add(pair.Entry, OtherMode)
+	}
+	for _, r := range p.Clear {
+		if r.Action == Delete {
+			addSurplus(r.Local, ToDelete)
+		}
+	}
+	for _, r := range p.Delete {
+		addSurplus(r.Local, ToDelete)
+	}
+	for _, l := range p.Extra {
+		addSurplus(l, Extra)
+	}
+	return all, unnamed
+}
+
+// kind returns how an entry differs that is not identical.
+func (p Pair) kind() string {
+	switch {
+	case p.Old == nil || p.Old.Kind == Gone:
+		return Missing
+	case p.Old.Kind == Unknown && p.Old.IsPinned:
+		return Unreadable
+	case p.Old.Kind != File || p.Kind == Dir || p.IsLink() != p.Old.IsLink():
+		return OtherType
+	}
+	return OtherContent
+}

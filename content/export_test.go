@@ -65,22 +65,6 @@ func InboxForGroup(c *Content, p zyre.Peer, groupDir string) filemq.Store {
 	return in
 }
 
-// AnnouncedMode returns the permission bits that a peer has announced for a name, or 0.
-func AnnouncedMode(c *Content, p zyre.Peer, name string) int64 {
-	return c.rightsOf(&p).makeTrees().modes.of(name)
-}
-
-// NoteModes records that a peer has announced modes, as its inbox does for each file.
-func NoteModes(c *Content, p zyre.Peer, modes string, names ...string) {
-	in := c.inboxOf(c.rightsOf(&p))
-	for _, name := range names {
-		in.noteModes(name, modes)
-	}
-}
-
-// MaxAnnouncedModes is the number of names whose modes are remembered for one key.
-const MaxAnnouncedModes = maxModeBytes / modeBytes
-
 // InboxForClaim returns the store that the files of a sender with an origin go to.
 func InboxForClaim(c *Content, origin string, force bool) filemq.Store {
 	r := c.rightsOf(&zyre.Peer{})

@@ -3,17 +3,12 @@
 package publish
 
 import (
-	"crypto/sha1"
-	"crypto/sha256"
-	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -33,21 +28,6 @@ func TestCheckReportsModesAndSkippedFiles(t *testing.T) {
 	l.publish("--mirror --check", 0)
 	hosttest.WriteFiles(t, l.src, "line\nbreak")
 	l.publish("--mirror --check", 1, "unsupported file name")
-}
-
-func TestARunRepairsWhatTheCheckHasFoundBehindACachedDigest(t *testing.T) {
-	l := newMirrorLab(t, "--archive")
-	l.publish("--mirror", 0)
-	hosttest.WriteFile(t, l.src+"/a", "x")
-	index, info := loadIndex([]string{l.src}), check.Must(os.Stat(l.src+"/a"))
-	index.Remember(l.src+"/a", info, hooks.Digests{SHA1: sha1.Sum([]byte("a")), SHA256: sha256.Sum256([]byte("a"))})
-	check.NoError(t, index.save(maps.All(map[string]fs.FileInfo{l.src + "/a": info})))
-	l.publish("--mirror", 0)
-	l.want("a=a b=b d/c=d/c")
-
-	l.publish("--mirror --check", 1, "other content  tree/a")
-	l.publish("--mirror", 0)
-	l.want("a=x b=b d/c=d/c")
 }
 
 func TestCheckObeysTheRosterAndTheRole(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -27,8 +26,7 @@ import (
 type publishScene struct {
 	t      *testing.T
 	lan    *zyretest.LAN
-	source string      // a directory named "run"
-	isLost func() bool // see transfer.WithLoss; may be nil
+	source string // a directory named "run"
 }
 
 func playPublish(t *testing.T, seed uint64, play func(*testing.T, *publishScene)) {
@@ -69,7 +67,7 @@ func (s *publishScene) start(name, line string) *sceneHost {
 		h.dir.Store(&dir)
 		args := slices.Insert(strings.Fields(line), 2, "--insecure", "--name", name) // The line may override that.
 		args[1] = strings.NewReplacer("DIR", dir, "SRC", s.source).Replace(args[1])
-		h.exited <- clitest.Run(transfer.WithLoss(ctx, s.isLost), args, strings.NewReader(""), h.output, h.output)
+		h.exited <- clitest.Run(ctx, args, strings.NewReader(""), h.output, h.output)
 		return nil
 	})
 	return h

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -30,7 +31,7 @@ func TestExclusions(t *testing.T) {
 		matches := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return !l.Match(name, false) })
 		check.Equal(t, pattern, strings.Join(matches, " "), want)
 	}
-	for _, pattern := range []string{"", "/", ".", "../a", "[a", strings.Repeat("{a,b}", maxAlternatives+1)} {
+	for _, pattern := range []string{"", "/", ".", "../a", "[a", strings.Repeat("{a,b}", mirror.MaxAlternatives+1)} {
 		check.Equal(t, pattern+" is rejected", new(Exclusions).Set(pattern) != nil, true)
 	}
 }

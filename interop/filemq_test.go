@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -93,9 +93,8 @@ func TestAClientInCGetsOurFiles(t *testing.T) {
 
 func TestAClientInCGetsTheOrdinaryFilesOfATree(t *testing.T) {
 	needLibzmq(t)
-	storeCfg, inbox := dirstore.Config{Dir: t.TempDir(), AllNames: true}, t.TempDir()
-	hooks.Of(&storeCfg).Archive = true
-	source := check.Must(dirstore.Open(storeCfg))
+	storeCfg, inbox := filestore.Config{Dir: t.TempDir(), AllNames: true, Archive: true}, t.TempDir()
+	source := check.Must(filestore.Open(storeCfg))
 	defer source.Close()
 	cfg := filemq.ServerConfig{Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/tree", Source: source}}}
 	hooks.Of(&cfg).Results.Archive = true

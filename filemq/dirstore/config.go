@@ -89,3 +89,12 @@ type Room struct {
 	// at most 100 MiB. Open logs a warning if the free space is already below the reserve.
 	Reserve int64
 }
+
+func (c Config) convert() filestore.Config {
+	return filestore.Config{
+		Dir: c.Dir, Links: c.Links, AllNames: c.AllNames, NoWatch: c.NoWatch, ReadOnly: c.ReadOnly,
+		Quiet: c.Quiet, Scan: c.Scan, Snapshot: c.Snapshot,
+		Files: c.Files, Deletions: c.Deletions, Partials: c.Partials,
+		Room: filestore.Room(c.Room), Reading: c.Reading, Logger: c.Logger,
+	}
+}

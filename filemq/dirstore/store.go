@@ -21,12 +21,7 @@ var ErrMoved = filestore.ErrMoved
 // error matches filemq.ErrBusy if another Store, in any process, has the directory open. The caller
 // must call Close.
 func Open(cfg Config) (*Store, error) {
-	store, err := filestore.Open(filestore.Config{
-		Dir: cfg.Dir, Links: cfg.Links, AllNames: cfg.AllNames, NoWatch: cfg.NoWatch, ReadOnly: cfg.ReadOnly,
-		Quiet: cfg.Quiet, Scan: cfg.Scan, Snapshot: cfg.Snapshot,
-		Files: cfg.Files, Deletions: cfg.Deletions, Partials: cfg.Partials,
-		Room: filestore.Room(cfg.Room), Reading: cfg.Reading, Logger: cfg.Logger,
-	})
+	store, err := filestore.Open(cfg.convert())
 	if err != nil {
 		return nil, err
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// tree returns all files of a directory except those of the store, by name.
-func tree(t *testing.T, dir string) map[string]string {
+// filesIn returns all files of a directory except those of the store, by name.
+func filesIn(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
@@ -52,7 +52,7 @@ func awaitSameFiles(t *testing.T, got, want string) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		g, w := tree(t, got), tree(t, want)
+		g, w := filesIn(t, got), filesIn(t, want)
 		same := len(g) == len(w)
 		for name, data := range w {
 			have, ok := g[name]

@@ -3,11 +3,9 @@ package filestore
 import (
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -15,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -66,15 +63,6 @@ func awaitDigest(t *testing.T, s *Store, text string) (r *record) {
 	return r
 }
 
-// countingCache counts the digests that it is asked to remember.
-type countingCache struct{ remembered atomic.Int32 }
-
-func (*countingCache) Recall(string, fs.FileInfo) (hooks.Digests, bool) {
-	return hooks.Digests{}, false
-}
-func (c *countingCache) Remember(string, fs.FileInfo, hooks.Digests) { c.remembered.Add(1) }
-func (*countingCache) Forget(string)                                 {}
-
 func TestAnEditThroughAMappingIsNoticedByTheNextStore(t *testing.T) {
 	long.Only(t)
 	if ranInNamespace(t) {
@@ -88,12 +76,10 @@ func TestAnEditThroughAMappingIsNoticedByTheNextStore(t *testing.T) {
 		"tmpfs":   {tmpfs(t), disk.Untrackable},
 		"overlay": {overlayOn(t, ordinaryDisk(t)), disk.Postponed},
 	} {
-		cfg, cache := quick(row.dir), &countingCache{}
-		cfg.Digests = cache
+		cfg := quick(row.dir)
 		mapping := mapFile(t, row.dir)
 		s := open(t, cfg)
 		check.Equal(t, name, awaitDigest(t, s, "draft").tracking, row.want)
-		check.Equal(t, name+": the digest is cached", cache.remembered.Load() > 0, row.want == disk.Tracked)
 		if _, info := s.Unchanged("file"); row.want == disk.Postponed && info != nil {
 			t.Errorf("%s: the digest is trusted too early", name)
 		}
@@ -166,21 +152,9 @@ func TestAPostponedOrPresumedFileIsReadAgainOnceItIsOld(t *testing.T) {
 	}
 }
 
-// slowCache blocks whoever has just read a file.
-type slowCache struct {
-	countingCache
-	gate chan struct{}
-}
-
-func (c *slowCache) Remember(string, fs.FileInfo, hooks.Digests) {
-	c.gate <- struct{}{}
-	<-c.gate
-}
-
 func TestTheScannerDoesNotWaitForARecheck(t *testing.T) {
 	long.Only(t)
-	cfg, cache := scanOnceConfig(ordinaryDisk(t)), &slowCache{gate: make(chan struct{})}
-	cfg.Digests = cache
+	cfg := scanOnceConfig(ordinaryDisk(t))
 	s := open(t, cfg)
 	check.Must(s.Snapshot(t.Context()))
 	write(t, cfg.Dir, "file", "final")
@@ -188,9 +162,9 @@ func TestTheScannerDoesNotWaitForARecheck(t *testing.T) {
 	r := &record{entry: entry, at: check.Must(s.stat("file")), exact: true, tracking: disk.Presumed}
 	s.index.put(r)
 	l := newScanner(s, check.Must(mounts.Open(cfg.Dir)))
+	s.names.Lock() // The recheck needs it.
 	l.startRecheck(t.Context(), time.Now().Add(24*time.Hour))
-	<-cache.gate
-	cache.gate <- struct{}{}
+	s.names.Unlock()
 	l.rechecks.work.Wait()
 	check.NoError(t, s.Close())
 	stored := loaded(t, cfg.Dir)

@@ -18,7 +18,7 @@ func unscanned(t *testing.T, dir string) *Store {
 	if err != nil {
 		t.Skipf("the system reports no changes: %v", err)
 	}
-	if err := probe.close(); err != nil {
+	if err := probe.Close(); err != nil {
 		t.Fatal(err)
 	}
 	cfg := quick(dir)

@@ -11,16 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
-
-// wantMirror runs track --once, and checks the exit code, the copy, and that it has printed these texts.
-func wantMirror(t *testing.T, src, dst, flags string, code int, tree string, texts ...string) {
-	t.Helper()
-	c := clitest.Start(t, nil, append([]string{"track", src, dst, "--once"}, strings.Fields(flags)...)...)
-	clitest.WantEnd(t, c, c.Exit(), code, texts...)
-	check.Equal(t, "the copy after "+flags, hosttest.Tree(t, dst), tree)
-}
 
 func TestDroppingAFlagOfTrackDeletesNothing(t *testing.T) {
 	t.Parallel()
@@ -45,7 +36,7 @@ func TestTrackAdoptsOnlyIdenticalFiles(t *testing.T) {
 		hosttest.WriteFile(t, dir+"/f", text)
 	}
 	hosttest.WriteFile(t, dst+"/mine", "x")
-	wantMirror(t, src, dst, "--archive --adopt", 0, "dir/link->same dir/same=x f=new f.changed-1=old mine=x", "adopted 2 files", "files=mine")
+	wantMirror(t, src, dst, "--archive --adopt", 0, "dir/link->same dir/same=x f=new f.changed-1=old mine=x", "adopted 2 files", "keeping mine")
 	check.NoError(t, os.RemoveAll(src+"/dir"))
 	check.NoError(t, os.Chtimes(src+"/f", time.Time{}, time.Unix(1e6, 0)))
 	wantMirror(t, src, dst, "--archive", 0, "f=new f.changed-1=old mine=x")
@@ -53,13 +44,31 @@ func TestTrackAdoptsOnlyIdenticalFiles(t *testing.T) {
 	check.Equal(t, "the new time", check.Must(os.Stat(dst+"/f")).ModTime().Unix(), 1e6)
 }
 
-func TestTrackOnceGivesUp(t *testing.T) {
-	long.Only(t)
+func TestTrackRenamesWhatIsInTheWay(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
-	hosttest.WriteFile(t, src+"/f", "x")
-	hosttest.WriteFile(t, dst+"/f/mine", "x")
-	wantMirror(t, src, dst, "", 1, "f/mine=x", "could not copy 1 file")
+	hosttest.WriteFiles(t, src, "d/f", "f")
+	hosttest.WriteFiles(t, dst, "d", "f/mine")
+	wantMirror(t, src, dst, "", 0, "d/f=d/f d.changed-1=d f=f f.changed-1/mine=f/mine", "to=d.changed-1", "to=f.changed-1")
+}
+
+// An excluded name is never moved, so its directory stays in the way.
+func TestTrackOnceListsWhatItCannotCopy(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, src, "e", "f", "g")
+	hosttest.WriteFiles(t, dst, "e/mine", "f/mine")
+	wantMirror(t, src, dst, "--exclude mine", 1, "e/mine=e/mine f/mine=f/mine g=g", "FAILED    f", "could not copy 2 files to "+dst+": e, f;")
+}
+
+func TestTheTimeLimitDoesNotEndAnAdoption(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, src, "f")
+	hosttest.WriteFiles(t, dst, "f")
+	code, stdout, _ := clitest.Execute(t, "", "track", src, dst, "--adopt", "--for", "1ns")
+	check.Equal(t, "the exit code", code, 0)
+	check.Equal(t, "the adoption in "+stdout, strings.Contains(stdout, "adopted 1 file"), true)
 }
 
 func TestAnAdoptionChangesNoOtherNameOfAFile(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -32,17 +34,15 @@ func TestTrackPreservesModifiedCopies(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(src, "sub")); err != nil {
 		t.Fatal(err)
 	}
-	r.Want("FAILED    sub/deleted deletion (the file was changed here, so it stays)")
+	wantWarning(t, r, "keeping sub/deleted, which the source lacks, because the copy was modified")
 	hosttest.AwaitFile(t, filepath.Join(dst, "seeded"), "second")
 	hosttest.AwaitFile(t, filepath.Join(dst, "replaced"), "second")
-	if !r.Stderr.Await("to=replaced.changed-1") {
-		t.Errorf("standard error has:\n%s", r.Stderr)
-	}
+	wantWarning(t, r, "to=replaced.changed-1")
 	r.Interrupt()
 
 	hosttest.WriteFile(t, filepath.Join(dst, "replaced"), "mine again")
 	r = clitest.Start(t, nil, "track", src, dst)
-	r.Want("FAILED    sub/deleted")
+	wantWarning(t, r, "keeping sub/deleted")
 	r.Want("DELIVERED replaced")
 	for name, want := range map[string]string{
 		"seeded.changed-1": "mine!", "sub/deleted": "mine!", "replaced.changed-1": "mine!", "replaced.changed-2": "mine again",
@@ -58,17 +58,16 @@ func TestTrackProtectsCopiesWithoutReceipts(t *testing.T) {
 	dst := t.TempDir()
 	hosttest.WriteFile(t, filepath.Join(src, "edited"), "first")
 	hosttest.WriteFile(t, filepath.Join(src, "same"), "first")
-	r := clitest.Start(t, nil, "track", src, dst)
-	r.Want("DELIVERED edited")
-	r.Want("DELIVERED same")
-	r.Interrupt()
+	clitest.TrackOnce(t, 0, src, dst)
+	store := check.Must(filestore.Open(filestore.Config{Dir: src, Quiet: -1})) // They had a journal in the source too.
+	check.NoError(t, errors.Join(store.Settle(t.Context()), store.Close()))
 	hosttest.WriteFile(t, filepath.Join(dst, "edited"), "mine!")
 	err := errors.Join(os.Remove(filepath.Join(dst, ".filemq", "receipts")), os.Remove(filepath.Join(src, "edited")), os.Remove(filepath.Join(src, "same")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r = clitest.Start(t, nil, "track", src, dst)
-	r.Want("FAILED    edited")
+	r := clitest.Start(t, nil, "track", src, dst)
+	wantWarning(t, r, "keeping edited")
 	r.Want("RETRACTED same")
 	clitest.WantFile(t, filepath.Join(dst, "edited"), "mine!")
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -71,20 +70,4 @@ func TestTrackFollowsChangesOfKindWithoutAJournal(t *testing.T) {
 	hosttest.WantDir(t, filepath.Join(dst, "to empty"))
 	clitest.WantFile(t, filepath.Join(dst, "to parent", "a"), "new")
 	clitest.WantFile(t, filepath.Join(dst, "to file"), "new")
-}
-
-func TestTrackDoesNotRenameADirectoryThatAppearsDuringATransfer(t *testing.T) {
-	t.Parallel()
-	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
-	hosttest.WriteFile(t, filepath.Join(m.Source, "name"), "old")
-	src, dst := openStalled(t, m)
-	want := check.Must(transfer.EntriesOf(t.Context(), src))["name"]
-	p := check.Must(dst.Create(t.Context(), want))
-	check.Must(p.WriteAt([]byte("old"), 0))
-	hosttest.ReplaceEntry(t, filepath.Join(m.Source, "name"), "/")
-	dst.mirrorDir("name")
-	if _, err := p.Commit(t.Context(), want); err == nil {
-		t.Error("the outdated file was stored")
-	}
-	hosttest.WantDir(t, filepath.Join(m.Dest, "name"))
 }

@@ -5,6 +5,7 @@ package track
 import (
 	"errors"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +15,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
+
+// wantMirror runs track --once, and checks the exit code, the copy, and that it has printed these texts.
+func wantMirror(t *testing.T, src, dst, flags string, code int, tree string, texts ...string) {
+	t.Helper()
+	c := clitest.Start(t, nil, append([]string{"track", src, dst, "--once"}, strings.Fields(flags)...)...)
+	clitest.WantEnd(t, c, c.Exit(), code, texts...)
+	check.Equal(t, "the copy after "+flags, hosttest.Tree(t, dst), tree)
+}
 
 func mirrorOnce(t *testing.T, src, dst string, code int, texts ...string) {
 	t.Helper()
@@ -29,13 +38,12 @@ func TestMirrorNeedsNoStateInItsSource(t *testing.T) {
 	check.Equal(t, "the state in the source", hosttest.Mode(src+"/.filemq"), hosttest.Gone)
 	hosttest.WriteFile(t, dst+"/d/edited", "mine")
 	check.NoError(t, os.RemoveAll(src+"/d"))
-	mirrorOnce(t, src, dst, 0, "RETRACTED d/gone", "deleted 1 file", "keeping 1 leftover file")
+	mirrorOnce(t, src, dst, 0, "RETRACTED d/gone", "deleted 1 file", "keeping d/edited")
 	check.NoError(t, os.Remove(src+"/a"))
 	mirrorOnce(t, src, dst, 1, "is empty")
 	check.Equal(t, "the copy", hosttest.Tree(t, dst), "a=a d/edited=mine")
 }
 
-// A run lists its source only once if that scan finds nothing to do, so the scan must notice each kind of work.
 func TestOnceNoticesASingleChangeInASettledTree(t *testing.T) {
 	t.Parallel()
 	long.Only(t)
@@ -56,7 +64,7 @@ func TestOnceNoticesASingleChangeInASettledTree(t *testing.T) {
 		"blocked directory": {func(t *testing.T, src, dst string) {
 			check.NoError(t, os.Mkdir(src+"/e", 0o755))
 			hosttest.WriteFile(t, dst+"/e", "mine")
-		}, 1, ": e/;", "d/a=d/a e=mine"},
+		}, 0, "to=e.changed-1", "d/a=d/a e.changed-1=mine"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -14,6 +14,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
+func wantWarning(t *testing.T, c *clitest.Command, text string) {
+	t.Helper()
+	if !c.Stderr.Await(text) {
+		t.Errorf("%q is missing in:\n%s", text, c.Stderr)
+	}
+}
+
 func TestTrackCopiesChanges(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
@@ -107,9 +114,7 @@ func TestTrackNoticesReplacedDirectories(t *testing.T) {
 	}
 	hosttest.AwaitFile(t, filepath.Join(dst, "two"), "2")
 	hosttest.AwaitFile(t, filepath.Join(dst, "one"), "1") // track doesn't restart, so it deletes nothing
-	if !r.Stderr.Await(`no record of their deletion" files=one`) {
-		t.Errorf("standard error has:\n%s", r.Stderr)
-	}
+	wantWarning(t, r, "keeping one, which the source lacks")
 
 	if err := os.Rename(dst, dst+".old"); err != nil {
 		t.Fatal(err)
@@ -145,6 +150,7 @@ func TestTrackRejectsBadArguments(t *testing.T) {
 		{[]string{dir, inner}, cli.ExitUsage, "must not be inside each other"},
 		{[]string{inner, dir}, cli.ExitUsage, "must not be inside each other"},
 		{[]string{dir, dir}, cli.ExitUsage, "must not be inside each other"},
+		{[]string{dir, t.TempDir(), "--exact"}, cli.ExitUsage, "--exact needs --mirror"},
 		{[]string{dir}, cli.ExitUsage, "expects SRC DST"},
 		{[]string{dir, t.TempDir(), "--for", "-1s"}, cli.ExitUsage, "must not be negative"},
 	} {

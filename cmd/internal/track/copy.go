@@ -32,7 +32,7 @@ type trackedCopy struct {
 func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCopy, error) {
 	cfg := filestore.Config{
 		Dir: t.Dest, AllNames: true, NoWatch: true, NoScan: true, Quiet: -1, Files: math.MaxInt, Logger: log,
-		Archive: t.Archive, Preserve: filestore.ExactModes, KeepDir: t.hasDir,
+		Archive: t.Archive, Preserve: filestore.ExactModes, SourceHasDir: t.hasDir,
 	}
 	if _, err := os.Stat(filepath.Join(t.Dest, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
 		cfg.FirstDigests = map[string]filemq.SHA256{} // An early release wrote no receipts.
@@ -68,6 +68,9 @@ func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCop
 // hasDir reports whether the source has a directory.
 func (t *Mirror) hasDir(name string) bool { return disk.IsDir(filepath.Join(t.Source, name)) }
 
+// isLink reports whether a name is that of a link which a run with --archive has copied.
+func (c *trackedCopy) isLink(name string) bool { return c.receipts.Get(name).MayBeLink() }
+
 // Close closes the store and the receipts.
 func (c *trackedCopy) Close() error { return errors.Join(c.store.Close(), c.receipts.Close()) }
 
@@ -95,11 +98,12 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 	return c.receipts.SetModes(ctx, e, c.store.SetModes)
 }
 
+var eventKinds = map[filemq.EventKind]content.Kind{
+	filemq.Progress: content.Progress, filemq.Delivered: content.Delivered, filemq.Deleted: content.Retracted, filemq.Failed: content.Failed,
+}
+
 func (c *trackedCopy) Notify(ev filemq.Event) {
-	kinds := map[filemq.EventKind]content.Kind{
-		filemq.Progress: content.Progress, filemq.Delivered: content.Delivered, filemq.Deleted: content.Retracted, filemq.Failed: content.Failed,
-	}
-	out := content.Event{Kind: kinds[ev.Kind], File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason}
+	out := content.Event{Kind: eventKinds[ev.Kind], File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason}
 	if out.Kind == content.Delivered {
 		out.Path = filepath.Join(c.dir, filepath.FromSlash(ev.Entry.Path))
 	}
@@ -109,7 +113,7 @@ func (c *trackedCopy) Notify(ev filemq.Event) {
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
 	p, err := c.store.Create(ctx, want)
-	if errors.Is(err, fs.ErrExist) && c.receipts.Get(want.Path).MayBeLink() && !c.tree.Policy.HasTimes { // A run with --archive has copied a link.
+	if errors.Is(err, fs.ErrExist) && c.isLink(want.Path) && !c.tree.Policy.HasTimes { // Without --archive, the store replaces no link.
 		if err = c.tree.Remove(ctx, tree.Removal{Local: &tree.Local{Name: want.Path}, Action: tree.Delete}); err == nil {
 			p, err = c.store.Create(ctx, want)
 		}

@@ -1,8 +1,6 @@
 package track
 
 import (
-	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,8 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -28,16 +24,10 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 	for name, text := range map[string]string{transfer.ReceiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
 		hosttest.WriteFile(t, filepath.Join(dst, name), text)
 	}
-	c, err := (&Mirror{Source: t.TempDir(), Dest: dst}).openCopy(slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	for name, want := range map[string]error{"same": nil, "edited": fileguard.ErrChanged, "gone": fileguard.ErrForeign} {
-		if _, err := c.rule().Check(t.Context(), name, filemq.SHA256{}, c.receipts.ReadDigest); !errors.Is(err, want) {
-			t.Errorf("%s: %v, want %v", name, err, want)
-		}
-	}
+	src := t.TempDir()
+	hosttest.WriteFiles(t, src, "same", "edited", "gone")
+	clitest.TrackOnce(t, 0, src, dst)
+	check.Equal(t, "the copy", hosttest.Tree(t, dst), "edited=edited edited.changed-1=mine! gone=gone gone.changed-1=mine! same=same")
 }
 
 func TestTrackNamesTheFilesThatOutliveTheirSource(t *testing.T) {

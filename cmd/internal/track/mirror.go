@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -25,7 +26,7 @@ import (
 type Mirror struct {
 	Source   string
 	Dest     string        // created if it does not exist
-	ReadOnly bool          // write no journal to Source, so deletions between runs are not copied
+	ReadOnly bool          // write no state to Source, so deletions between runs are not copied
 	Limit    time.Duration // stop after this time; 0 means no limit
 	Once     bool          // stop when Dest is up to date
 	Archive  bool          // copy links and changed times, and write holes
@@ -160,7 +161,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		return false, err
 	}
 	defer func() { err = errors.Join(err, dst.Close()) }()
-	src, err := t.openSource(log)
+	src, err := t.openSource(log, dst)
 	if err != nil {
 		return false, err
 	}
@@ -170,11 +171,19 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	isMoved := func() bool { return src.isMoved() || dst.store.Moved() != nil }
 	here, movedNow := transfer.UntilMoved(context.WithoutCancel(ctx), time.Tick(checkInterval), isMoved)
-	limited, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
+	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(here, cancel)()
+	startClock := sync.OnceFunc(func() {
+		if t.Limit > 0 {
+			time.AfterFunc(deadline.Remaining(), cancel)
+		}
+	})
+	if !t.Adopt { // An adoption must read both trees in full.
+		startClock()
+	}
 	lines, ended := make(chan string), make(chan error)
-	run := &trackRun{Mirror: t, src: src, dst: dst, lines: lines}
+	run := &trackRun{Mirror: t, src: src, dst: dst, lines: lines, startClock: startClock}
 	go func() { ended <- run.run(limited, here) }()
 	err = printUntil(ended, events.Events, lines, out, func() { moved = movedNow() })
 	return movedNow() || moved || (err != nil && isMoved()), err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -33,10 +34,12 @@ type trackRun struct {
 	src   *trackedSource
 	dst   *trackedCopy
 	lines chan<- string // for standard output
+	// startClock starts Limit, unless it is running.
+	startClock func()
 
 	session  mirror.Session
 	copied   *mirror.Snapshot // of the last round that has ended
-	missing  []string         // the names that it has left different
+	missing  map[string]bool  // the names that have failed in it, and those that have been changing in all rounds
 	warnings []string         // those of the last round that has examined everything, and all since
 	deleted  int
 }
@@ -72,7 +75,9 @@ func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 	defer cancel()
 	scanner.Go(func() {
 		for snapshot, err := range r.src.Follow(ctx) {
-			if r.src.report(r.src.skipped); err != nil && !r.src.isMoved() {
+			r.src.report(r.src.skipped)
+			if err != nil && !r.src.isMoved() {
+				r.startClock()
 				r.src.Log.Warn("copying and deletions are paused", "error", err)
 			}
 			latest.Store(snapshot)
@@ -101,8 +106,8 @@ func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 
 // finish returns nil once the copy has every file, at least as new as when the run started.
 func (r *trackRun) finish(ctx context.Context) error {
-	isComplete := r.copied != nil && len(r.copied.Replaced)+len(r.missing) == 0
-	for progressed := time.Now(); ; {
+	fewest, progressed := math.MaxInt, time.Now()
+	for {
 		snapshot, err := r.src.Scan(ctx)
 		r.src.report(r.src.skipped)
 		var summary *mirror.Summary
@@ -110,25 +115,46 @@ func (r *trackRun) finish(ctx context.Context) error {
 			summary, err = r.round(ctx, snapshot, false)
 		}
 		switch {
-		case ctx.Err() != nil && err != nil && isComplete && len(r.missing) == 0:
-			return r.checkCopied()
-		case ctx.Err() != nil && err != nil:
-			return fmt.Errorf("stopped before %s had every file of %s; run the command again to resume, with a longer --for if it has that flag", r.Dest, r.Source)
+		case err != nil && ctx.Err() != nil:
+			return r.checkStopped(snapshot)
 		case err != nil:
 			return err
-		case summary.Sent > 0:
+		case len(r.missing) < fewest:
+			fewest = len(r.missing)
 			progressed = time.Now()
 		}
-		isSettled := summary.Waiting == 0 && len(snapshot.Replaced) == 0
+		isSettled := summary.Waiting+len(snapshot.Replaced) == 0 || len(r.missing) == 0
 		if isSettled || time.Since(progressed) > finishTime || clock.Sleep(ctx, finishPoll) != nil {
 			return r.checkCopied()
 		}
 	}
 }
 
-// checkCopied returns an error that lists the files that the last round has not copied.
+// checkStopped returns the result of a run that has ended during the round for a snapshot or, if that is nil, during a scan.
+func (r *trackRun) checkStopped(snapshot *mirror.Snapshot) error {
+	var names []string
+	for i := 0; snapshot != nil && i < len(snapshot.Listing); i++ {
+		e := &snapshot.Listing[i]
+		if e.Kind.HasContent() && (r.isOutdated(e.Name) || r.isNew(e)) && !r.dst.receipts.Get(e.Name).Covers(e.Digest) {
+			names = append(names, e.Name)
+		}
+	}
+	if len(names) == 0 && r.copied != nil {
+		return r.checkCopied()
+	}
+	advice := "run the command again to resume"
+	if r.Limit > 0 {
+		advice = "run the command again with a longer --for to resume"
+	}
+	return fmt.Errorf("stopped before %s had %s; %s", r.Dest, cmp.Or(console.Escape(transfer.ShortList(names)), "every change of "+r.Source), advice)
+}
+
+// checkCopied returns an error that lists the files that are missing after the last round.
 func (r *trackRun) checkCopied() error {
-	names := slices.Concat(r.missing, r.src.uncopied(r.copied), r.copied.Replaced)
+	names := r.src.uncopied(r.copied)
+	for name := range r.missing {
+		names = append(names, cmp.Or(name, "."))
+	}
 	if len(names) == 0 {
 		return nil
 	}
@@ -142,6 +168,7 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	if r.src.isMoved() { // The snapshot may be that of another disk.
 		return nil, filestore.ErrMoved
 	}
+	defer r.startClock()
 	wasCopied := func(name string) bool { return r.copied != nil && r.copied.Listing.Get(name) != nil }
 	t := &filestore.Tree{
 		Store: r.dst.store, Receipts: r.dst.receipts, Keeper: r.dst, DirOwner: disk.OwnerMode(ctx), Tag: r.src.tag, Disks: snapshot.Disks,
@@ -152,21 +179,24 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 		t.WasSeen = wasCopied
 	}
 	if r.Adopt {
-		t.Adopt = func(bool) error { return nil }
+		t.Adopt = func(bool) error {
+			r.startClock()
+			return nil
+		}
 	}
 	r.dst.tree = t
-	var missing []string
+	var unstored []mirror.Result
 	round := mirror.Round{
 		Request: &mirror.Request{Source: transfer.PathTag(r.Source), Excludes: r.src.Exclude, Bare: snapshot.Bare, IsAudit: isAudit},
 		Tree:    t, Listing: snapshot.Listing, Origin: snapshot.Read, IsPlain: !r.Prune,
-		Previous: func(name string) bool { return r.src.previous[name] || wasCopied(name) },
+		Previous: func(name string) bool { return r.Adopt || r.src.previous[name] || wasCopied(name) },
 		Report: func(news mirror.Report) {
 			for _, result := range news.Results {
 				if result.Outcome == mirror.Changed {
 					r.src.Doubt(result.Name)
 				}
 				if result.Outcome != mirror.Stored {
-					missing = append(missing, cmp.Or(result.Name, "."))
+					unstored = append(unstored, result)
 				}
 			}
 		},
@@ -181,17 +211,58 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	if r.Adopt && r.copied == nil {
 		r.lines <- "adopted " + console.Count(summary.Adopted, "file")
 	}
+	r.missing = r.findMissing(snapshot, summary, unstored)
 	r.copied = snapshot
-	r.missing = missing
 	r.deleted += summary.Deleted
-	for _, text := range summary.Warnings {
+	r.warn(summary.Warnings, isAudit)
+	return summary, nil
+}
+
+// findMissing returns the next value of r.missing after a round.
+func (r *trackRun) findMissing(snapshot *mirror.Snapshot, summary *mirror.Summary, unstored []mirror.Result) map[string]bool {
+	missing := map[string]bool{}
+	if len(unstored) < summary.Failed+summary.Waiting { // A round names only the first ones.
+		missing[""] = true
+	}
+	for _, name := range snapshot.Replaced {
+		unstored = append(unstored, mirror.Result{Name: name, Outcome: mirror.Waiting})
+	}
+	for _, result := range unstored {
+		isChanging := result.Outcome == mirror.Waiting || result.Outcome == mirror.Changed
+		if !isChanging || r.isOutdated(result.Name) {
+			missing[result.Name] = true
+		}
+	}
+	return missing
+}
+
+// isOutdated reports whether the copy may lack a file, or have an older version than the source had at the start.
+func (r *trackRun) isOutdated(name string) bool {
+	for ; r.copied != nil; name = tree.Parent(name) {
+		e := r.copied.Listing.Get(name)
+		isUnseen := e != nil && e.Kind == tree.Unknown && !slices.Contains(r.copied.Replaced, name)
+		if isMissing := r.missing[name] || isUnseen; isMissing || name == "" {
+			return isMissing
+		}
+	}
+	return true
+}
+
+// isNew reports whether a file has settled with other content than it had in the last round.
+func (r *trackRun) isNew(e *tree.Entry) bool {
+	last := r.copied.Listing.Get(e.Name)
+	return e.Kind == tree.File && (last == nil || last.Digest != e.Digest)
+}
+
+// warn logs the warnings of a round that are new.
+func (r *trackRun) warn(warnings []string, isAudit bool) {
+	for _, text := range warnings {
 		if !slices.Contains(r.warnings, text) {
 			r.src.Log.Warn(text)
+			r.warnings = append(r.warnings, text)
 		}
 	}
 	if isAudit {
-		r.warnings = nil
+		r.warnings = warnings
 	}
-	r.warnings = append(r.warnings, summary.Warnings...)
-	return summary, nil
 }

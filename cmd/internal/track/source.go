@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -48,7 +49,7 @@ type trackedSource struct {
 	impossible map[string]bool // the names that have had an error
 }
 
-func (t *Mirror) openSource(log *slog.Logger) (*trackedSource, error) {
+func (t *Mirror) openSource(log *slog.Logger, dst *trackedCopy) (*trackedSource, error) {
 	s := &trackedSource{isReported: map[string]bool{}, impossible: map[string]bool{}, previous: map[string]bool{}}
 	s.report = transfer.ReportSkipped(log, t.Source, "pass --archive to copy links")
 	digests := ""
@@ -73,15 +74,20 @@ func (t *Mirror) openSource(log *slog.Logger) (*trackedSource, error) {
 		},
 		OnError: s.noteError,
 	}
-	s.Digests.TrustsTimes = !t.Prune
+	if !t.Prune {
+		s.Keeps = dst.isLink
+		s.Digests.TrustsTimes = true
+	}
 	for _, name := range s.Digests.Names() {
 		s.previous[name] = true
 	}
 	var err error
-	if s.open, err = os.Open(t.Source); err != nil {
+	s.open, err = os.Open(t.Source)
+	if err != nil {
 		return nil, err
 	}
-	if s.info, err = s.open.Stat(); err != nil {
+	s.info, err = s.open.Stat()
+	if err != nil {
 		return nil, errors.Join(err, s.open.Close())
 	}
 	return s, nil
@@ -127,7 +133,7 @@ func wasInJournal(dir string) func(string) bool {
 func (s *trackedSource) choose(t *Mirror, name string, info fs.FileInfo) fs.FileInfo {
 	isLink := info.Mode().Type() == fs.ModeSymlink
 	switch {
-	case t.Exclude.Match(name, info.IsDir()) || (info.Name() == formats.StoreDir && info.IsDir()):
+	case t.Exclude.Match(name, info.IsDir()) || (strings.EqualFold(info.Name(), formats.StoreDir) && info.IsDir()):
 		return nil
 	case info.IsDir() || info.Mode().IsRegular() || (isLink && t.Archive):
 		return info
@@ -138,7 +144,8 @@ func (s *trackedSource) choose(t *Mirror, name string, info fs.FileInfo) fs.File
 	default:
 		s.skipped.Special++
 	}
-	if s.isReported[name] = true; s.skipped.Links+s.skipped.Special <= maxNamedSkips {
+	s.isReported[name] = true
+	if s.skipped.Links+s.skipped.Special <= maxNamedSkips {
 		s.Log.Warn("file skipped", "file", name, "error", "it is a device, a pipe, a socket or, without --archive, a symbolic link")
 	}
 	return nil

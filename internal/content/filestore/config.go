@@ -46,8 +46,8 @@ type Config struct {
 	AnnouncesModes bool
 	// Preserve selects what the store does with the modes of received entries.
 	Preserve Preserve
-	// KeepDir, if it is not nil, reports whether a directory must stay when it becomes empty.
-	KeepDir func(name string) bool
+	// SourceHasDir, if it is not nil, reports whether the source of a mirror has a directory: see Store.inheritDirs.
+	SourceHasDir func(name string) bool
 	// OnDir, if it is not nil, is called with each directory that may be new or have a new mode, before
 	// its files are published, and with "." when directories may have been removed.
 	OnDir func(name string)

@@ -48,11 +48,10 @@ func (s *Store) loadOwnedDirs() (err error) {
 // inheritDirs takes over the directories of a mirror from a release that did not record them: those that
 // contain copies, and those that have contained some and that the source still has.
 func (s *Store) inheritDirs() error {
-	keep := s.cfg.KeepDir
 	owner := disk.OwnerMode(context.Background())
 	for name, r := range s.index.records { // nothing else uses the index yet
 		for dir := path.Dir(name); dir != "." && s.ownerOf(dir) == ""; dir = path.Dir(dir) {
-			if r.entry.Deleted && keep != nil && !keep(dir) {
+			if r.entry.Deleted && s.cfg.SourceHasDir != nil && !s.cfg.SourceHasDir(dir) {
 				continue
 			}
 			if err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: owner}); err != nil {
@@ -144,11 +143,7 @@ func (s *Store) ownerOf(dir string) string { return s.recordOf(dir).owner() }
 // keepsDir reports whether a directory stays when a deletion leaves it empty. A store that preserves modes
 // removes only those that it has created. The caller must hold names.
 func (s *Store) keepsDir(dir string) bool {
-	if s.preservesModes() && s.ownerOf(dir) == "" {
-		return true
-	}
-	keep := s.cfg.KeepDir
-	return keep != nil && keep(dir)
+	return s.preservesModes() && s.ownerOf(dir) == ""
 }
 
 // forgetDir removes the record of a directory. The caller must hold names.
@@ -278,13 +273,10 @@ func (s *Store) removeDir(dir string) error {
 	return nil
 }
 
-// pruneDirs removes the empty directories that the store has created, unless Config.KeepDir
-// keeps them.
-// It also forgets directories that no longer exist.
+// pruneDirs forgets the directories that no longer exist.
 func (s *Store) pruneDirs() {
 	s.names.Lock()
 	defer s.names.Unlock()
-	keep := s.cfg.KeepDir
 	all := s.ownedDirs.All()
 	s.emptyDirs = 0
 	for i := len(all) - 1; i >= 0; i-- { // subdirectories first
@@ -292,8 +284,7 @@ func (s *Store) pruneDirs() {
 		if isEmpty {
 			s.emptyDirs++
 		}
-		isUnwanted := keep != nil && !keep(dir)
-		if isUnwanted || !s.files.isDirectory(dir) {
+		if !s.files.isDirectory(dir) {
 			_ = s.removeDir(dir) // The next call tries again.
 		} else {
 			s.index.claim(dir)

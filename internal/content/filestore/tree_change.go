@@ -244,6 +244,7 @@ func (t *Tree) Flush(created []string) error {
 	if isNew {
 		names = append(names, t.dirs...)
 	}
+	names = slices.DeleteFunc(names, func(name string) bool { return !t.Store.files.isDirectory(path.Dir(name)) }) // The round has removed it.
 	err := cmp.Or(t.Store.AwaitFlushed(names...), t.Receipts.Flush(), t.Store.Moved())
 	if err == nil && isWhole && isNew {
 		_ = root.WriteFile(flushedName, t.dirsState, ownerFileBits) // Without it, the next run flushes them again.

@@ -29,7 +29,7 @@ func (r *Round) describe(plan *tree.Plan) {
 	s, top := &r.summary, r.Top
 	s.Had = plan.Same
 	s.warn("keeping %s, which the source lacks, because the original disk is no longer mounted there", top, unmounted)
-	s.warn("keeping %s, which was deleted at the source, because it is not a copy", top, users)
+	s.warn("keeping %s, which the source lacks, because it is not a copy", top, users)
 	if r.IsPlain {
 		s.warn("keeping %s, which the source lacks, because the copy was modified, or this source has no record of its deletion", top, kept)
 	} else {

@@ -55,7 +55,7 @@ func LoadDigests(path, dir string) *Digests {
 		number := func(i int) int64 { return int64(binary.BigEndian.Uint64(body[8*i:])) }
 		if name, isBelow := bytes.CutPrefix(body[recordSize:], []byte(d.prefix)); isBelow {
 			version := disk.Version{Size: number(0), ModTime: number(1), ChangeTime: number(2), Inode: uint64(number(3))}
-			d.records[filepath.ToSlash(string(name))] = digestRecord{version, tree.Digest(body[digestAt:]), true}
+			d.records[filepath.ToSlash(string(name))] = digestRecord{version, tree.Digest(body[digestAt:]), version != disk.Version{}}
 		}
 		rest = rest[appendfile.FrameHeadSize+len(body):]
 	}
@@ -90,16 +90,29 @@ func (d *Digests) remember(name string, r digestRecord) {
 }
 
 // Distrust makes the next scan read all files.
-func (d *Digests) Distrust() { d.doubt(func(string, digestRecord) bool { return true }) }
+func (d *Digests) Distrust() {
+	for _, name := range d.Names() {
+		d.forget(name)
+	}
+}
 
-// doubt makes the next scan read some files again.
-func (d *Digests) doubt(matches func(name string, r digestRecord) bool) {
+// forget makes the next scan read a file again, even in another run.
+func (d *Digests) forget(name string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if _, isKnown := d.records[name]; isKnown {
+		d.records[name] = digestRecord{}
+		d.isUnsaved = true
+	}
+}
+
+// forgetUnsure makes the next scan read the files whose versions may have missed a write.
+func (d *Digests) forgetUnsure() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for name, r := range d.records {
-		if matches(name, r) {
-			r.version = disk.Version{}
-			d.records[name] = r
+		if !r.isSure {
+			d.records[name] = digestRecord{}
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
@@ -37,17 +38,22 @@ const (
 func (s *Source) Follow(ctx context.Context) iter.Seq2[*Snapshot, error] {
 	return func(yield func(*Snapshot, error) bool) {
 		s.isStanding = true
+		s.root = nil // The first scan adds all directories to a new watch.
 		defer func() { s.isStanding = false }()
 		var last *Snapshot
 		for problem := ""; ctx.Err() == nil; s.awaitChange(ctx) {
-			due := s.nextScan
+			due, began := s.nextScan, time.Now()
 			next, err := s.Scan(ctx)
+			took := time.Since(began)
 			isNew := next != last || (err != nil && err.Error() != problem)
 			if ctx.Err() != nil || (isNew && !yield(next, err)) {
 				return
 			}
 			last = next
 			problem = fmt.Sprint(err)
+			if err != nil { // The next scan starts over.
+				_ = clock.Sleep(ctx, pollPause(took))
+			}
 			if s.nextScan != due && s.nextScan.After(s.nextSave) {
 				s.nextSave = time.Now().Add(time.Minute)
 				s.save()
@@ -88,29 +94,36 @@ func (s *Source) awaitChange(ctx context.Context) {
 
 // rewatch replaces the watch with one that has no directories. A full scan must follow.
 func (s *Source) rewatch() {
+	s.unwatch()
+	var err error
+	s.watch, err = filestore.NewWatch(disk.ResolveExisting(s.Dir))
+	s.checkWatch(err)
+}
+
+func (s *Source) unwatch() {
 	if s.watch != nil {
 		_ = s.watch.Close() // Notifications stop even if that fails.
 	}
-	var err error
-	s.watch, err = filestore.NewWatch(disk.ResolveExisting(s.Dir))
-	s.warnOfWatch(err)
 }
 
-func (s *Source) warnOfWatch(err error) {
-	if err != nil && s.watchErr == nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
-		s.watchErr = err
+// checkWatch reports whether a watch with this error, which may be nil, covers all that can be read. It warns once if not.
+func (s *Source) checkWatch(err error) (isComplete bool) {
+	isComplete = err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)
+	if !isComplete && !s.hasWarned {
+		s.hasWarned = true
 		s.Log.Warn("cannot watch the whole directory, so it is scanned periodically", "folder", s.Dir, "error", err)
 	}
+	return isComplete
 }
+
+// pollPause returns the pause after a full scan, without notifications.
+func pollPause(took time.Duration) time.Duration { return min(pollFactor*took, AuditInterval) }
 
 // schedule sets the time of the next full scan. took is the duration of the last one.
 func (s *Source) schedule(took time.Duration) {
-	pause := pollFactor * min(took, AuditInterval/pollFactor)
-	if s.watch != nil {
-		s.warnOfWatch(s.watch.Complete())
-		if s.watchErr == nil {
-			pause = min(max(minWatchedPause, watchedFactor*took), AuditInterval)
-		}
+	pause := pollPause(took)
+	if s.watch != nil && s.checkWatch(s.watch.Complete()) {
+		pause = min(max(minWatchedPause, watchedFactor*took), AuditInterval)
 	}
 	s.nextScan = time.Now().Add(pause)
 	if s.nextReread.IsZero() {

@@ -185,7 +185,7 @@ func (c *scan) add(name string, listed fs.FileInfo, choose func(string, fs.FileI
 	badName := engine.CheckName(name)
 	switch {
 	case info == nil:
-		if badName == nil && !c.Exclude.Cover(name, listed.IsDir()) {
+		if badName == nil && !c.Exclude.Cover(name, listed.IsDir()) && (c.Keeps == nil || c.Keeps(name)) {
 			c.skip(name, nil)
 		}
 	case badName != nil:
@@ -205,7 +205,8 @@ func (c *scan) add(name string, listed fs.FileInfo, choose func(string, fs.FileI
 
 func (c *scan) addFile(name string, info fs.FileInfo, isFollowed bool) {
 	e := entryOf(name, tree.File, info)
-	if e.IsFollowed = isFollowed; isFollowed { // The directories of its target protect it too.
+	e.IsFollowed = isFollowed
+	if isFollowed { // The directories of its target protect it too.
 		at := filepath.Join(c.Dir, filepath.FromSlash(name))
 		access := disk.AccessOf(info).Behind(sourcedirs.LimitOf(at, at))
 		e.Mode = access.Mode.Perm()

@@ -36,6 +36,8 @@ type Source struct {
 	// Select returns the function that decides about the entries of a directory. That returns what stands for an
 	// entry: itself, the file to which a link leads, or nil to leave it out. It must leave out what Exclude covers.
 	Select func(dir string) func(name string, info fs.FileInfo) fs.FileInfo
+	// Keeps, if not nil, reports whether the copy of an entry that Select has left out stays. By default, it does.
+	Keeps func(name string) bool
 	// OnError is told of an entry that is left out because of an error.
 	OnError func(name string, err error)
 
@@ -47,7 +49,7 @@ type Source struct {
 	last       *Snapshot
 	root       fs.FileInfo // as of last
 	watch      *filestore.Watch
-	watchErr   error
+	hasWarned  bool              // that the watch is incomplete
 	changing   map[string]change // the files that are not settled
 	nextScan   time.Time         // of everything
 	nextReread time.Time         // of the files whose versions may miss a write
@@ -102,8 +104,9 @@ func (s *Source) disks() (disks tree.Disks, bare []string) {
 	return disks, bare
 }
 
-// Doubt makes the next scan read a file again, because its content does not match its entry.
+// Doubt makes the next scan read a file again, or list a directory again.
 func (s *Source) Doubt(name string) {
+	s.Digests.forget(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.doubted == nil {
@@ -150,21 +153,16 @@ func (s *Source) Scan(ctx context.Context) (*Snapshot, error) {
 
 // takeChanges returns the names that must be examined, each with everything below it.
 func (s *Source) takeChanges(root fs.FileInfo, disks tree.Disks, now time.Time) (tops []string) {
+	names := map[string]bool{}
 	s.mu.Lock()
-	names := s.doubted
-	s.doubted = map[string]bool{}
+	maps.Copy(names, s.doubted)
+	s.doubted = nil
 	s.mu.Unlock()
 	isStale := s.isReplaced(root) || !maps.Equal(disks, s.last.Disks)
 	isFull := isStale || (s.isStanding && now.After(s.nextScan))
-	rereads := isFull && s.last != nil && now.After(s.nextReread)
-	if len(names) > 0 || rereads {
-		s.Digests.doubt(func(name string, r digestRecord) bool { return names[name] || (rereads && !r.isSure) })
-	}
-	if rereads {
+	if isFull && s.last != nil && now.After(s.nextReread) {
+		s.Digests.forgetUnsure()
 		s.nextReread = time.Time{}
-	}
-	if names == nil {
-		names = map[string]bool{}
 	}
 	for name := range s.changing {
 		names[name] = true
@@ -193,9 +191,7 @@ func (s *Source) isReplaced(root fs.FileInfo) bool {
 
 // Close ends the notifications, and saves the digests.
 func (s *Source) Close() {
-	if s.watch != nil {
-		_ = s.watch.Close() // Notifications stop even if that fails.
-	}
+	s.unwatch()
 	s.save()
 }
 

@@ -1,0 +1,41 @@
+package mirror
+
+import (
+	"crypto/sha256"
+	"io/fs"
+	"syscall"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+// The samples are from the archives of the releases in cmd/zyre/testdata/stored. Never rewrite them. No copy of a file
+// has the original's inode and change time, so the test supplies those from the archive's output/mirror-stat.
+func TestTheDigestsOfRelease10AreUsed(t *testing.T) {
+	const (
+		modified = 1799419730_879374874
+		changed  = 1799423330_876236852
+	)
+	d := LoadDigests("testdata/digests-4715233", "/tmp/tmp.RNIzzZydA0/mirrors/site")
+	inodes := map[string]uint64{"kept": 9979604, "deleted": 9979761}
+	check.Equal(t, "the records", len(d.Names()), len(inodes))
+	for name, inode := range inodes {
+		content := []byte(name + "\n")
+		stat := &syscall.Stat_t{Ino: inode, Ctim: syscall.NsecToTimespec(changed)}
+		info := check.Must(fs.Stat(fstest.MapFS{name: {Data: content, ModTime: time.Unix(0, modified), Sys: stat}}, name))
+		got, isKnown := d.Recall(name, info)
+		check.Equal(t, name+" is known", isKnown, true)
+		check.Equal(t, name, got, sha256.Sum256(content))
+
+		stat.Ctim.Sec++
+		_, isKnown = d.Recall(name, info)
+		check.Equal(t, name+" is known after a change", isKnown, false)
+	}
+}
+
+func TestTheDigestsOfRelease8AreNotTrusted(t *testing.T) {
+	d := LoadDigests("testdata/digests-daa147d", "/tmp")
+	check.Equal(t, "records that may have missed a write through a mapping", len(d.Names()), 0)
+}

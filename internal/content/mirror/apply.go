@@ -28,15 +28,15 @@ type applier struct {
 	*Round
 	session *Session
 	plan    *tree.Plan
+	ctxErr  func() error // of the round
 
 	mu           sync.Mutex
-	pending      map[string]string    // guarded by mu, like all below and Round.summary; the next Session.pending
-	isNeeded     map[tree.Digest]bool // the content of the files that have failed
-	isHeld       map[string]bool      // the directories that still contain something that was to go
-	results      []Result             // not reported yet
+	pending      map[string]string // guarded by mu, like all below and Round.summary; the next Session.pending
+	isHeld       map[string]bool   // the directories that still contain something that was to go
+	results      []Result          // not reported yet
 	reported     time.Time
 	created      []string            // empty directories
-	readers      map[string]int      // for each copy, the unfinished puts that read it
+	readers      map[string]int      // for each copy, the puts that read it, and have not succeeded
 	pinned       map[string]*os.File // the copies that are read after they have lost their names
 	removed      map[*tree.Local]bool
 	progressed   time.Time  // see noteProgress
@@ -48,7 +48,7 @@ type applier struct {
 // apply performs a plan for some entries of the source, and remembers in s what is left.
 func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source tree.Listing) error {
 	a := &applier{
-		Round: r, session: s, plan: plan, pending: map[string]string{}, isNeeded: map[tree.Digest]bool{},
+		Round: r, session: s, plan: plan, ctxErr: ctx.Err, pending: map[string]string{},
 		isHeld: map[string]bool{}, readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
 	}
 	defer a.unpin()
@@ -64,7 +64,7 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	})
 	err := a.store(ctx)
 	if err == nil {
-		a.remove(ctx, plan.Delete)
+		a.removeSurplus(ctx)
 		a.open(ctx)
 		err = cmp.Or(ctx.Err(), r.Tree.Flush(a.created))
 	}
@@ -121,11 +121,8 @@ func (a *applier) noteUnplanned(source tree.Listing) {
 	for _, name := range a.plan.Closed {
 		a.pending[name] = ""
 	}
-	for _, l := range a.plan.Extra {
-		if l.IsCopy() && l.LostDisk == "" && a.policy.IsDue(l.Name) && !a.IsPlain { // A file needs its content.
-			a.pending[l.Name] = ""
-			a.hasLeftovers = true
-		}
+	for _, l := range a.plan.Needed {
+		a.keep(l.Name)
 	}
 }
 
@@ -133,7 +130,7 @@ var errWaiting = errors.New("it keeps changing")
 
 // end records that an entry has failed, unless err is nil. The user hears of each reason once.
 func (a *applier) end(e *tree.Entry, err error) {
-	if err == nil || errors.Is(err, context.Canceled) {
+	if err == nil || (errors.Is(err, context.Canceled) && a.ctxErr() != nil) {
 		return
 	}
 	result := Result{Name: e.Name, Outcome: Failed, Reason: err.Error()}
@@ -189,6 +186,28 @@ func (a *applier) hold(name string) {
 	}
 }
 
+// keep leaves the removal of an entry to a later round.
+func (a *applier) keep(name string) {
+	a.hold(name)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.pending[name] = ""
+	a.hasLeftovers = true
+}
+
+// removeSurplus performs Plan.Delete, except for the copies whose content has not reached its new name.
+func (a *applier) removeSurplus(ctx context.Context) {
+	var unneeded []tree.Removal
+	for _, r := range a.plan.Delete {
+		if a.readers[r.Name] > 0 {
+			a.keep(r.Name)
+		} else {
+			unneeded = append(unneeded, r)
+		}
+	}
+	a.remove(ctx, unneeded)
+}
+
 // remove performs removals: the files concurrently, and then the directories in order.
 func (a *applier) remove(ctx context.Context, all []tree.Removal) {
 	isDir := func(r tree.Removal) bool { return r.Kind == tree.Dir }
@@ -198,44 +217,46 @@ func (a *applier) remove(ctx context.Context, all []tree.Removal) {
 
 func (a *applier) removeOne(ctx context.Context, r tree.Removal) {
 	a.mu.Lock()
-	isSurplus := a.Listing.Get(r.Name) == nil
 	isDone := a.removed[r.Local]
-	// A directory that stays for such a file must be removed later.
-	isKept := isSurplus && ((r.Kind == tree.File && a.isNeeded[r.Digest] && a.pinned[r.Name] == nil) || (r.Kind == tree.Dir && r.Action == tree.Delete && a.isHeld[r.Name]))
-	if isKept && !isDone {
-		a.pending[r.Name] = ""
-		a.hasLeftovers = true
-	}
+	a.removed[r.Local] = true
 	a.mu.Unlock()
 	if isDone {
 		return
 	}
-	if isKept {
-		a.hold(r.Name)
-		return
-	}
 	err := a.Tree.Remove(ctx, r)
-	if err != nil {
-		a.hold(r.Name)
-	}
-	a.mu.Lock()
-	delete(a.pending, r.Name)
-	a.removed[r.Local] = true
-	staysForGood := errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV)
-	isDeleted := err == nil && r.Kind == tree.File && r.Owner != tree.User && !r.IsModified
-	if isDeleted {
-		a.summary.Deleted++
-	} else if staysForGood && r.Owner == tree.Own {
-		a.summary.warn("keeping %s, which the source lacks, because the copy was modified, or cannot be moved aside", a.Top, []string{r.Name})
-	}
-	a.mu.Unlock()
 	switch {
-	case isDeleted || (err == nil && r.Kind == tree.Gone && r.Digest != tree.Digest{}):
-		a.Tree.Keeper.Notify(filemq.Event{Kind: filemq.Deleted, Entry: filemq.Entry{Path: a.Tree.Name(r.Name), Deleted: true}})
-	case r.Owner == tree.Own && !staysForGood:
+	case err == nil:
+		a.noteRemoved(r)
+	case errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV): // It stays for good.
+		a.hold(r.Name)
+		if r.Owner == tree.Own {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			a.summary.warn("keeping %s, which the source lacks, because the copy was modified, or cannot be moved aside", a.Top, []string{r.Name})
+		}
+	case r.Owner == tree.Own:
+		a.keep(r.Name)
 		a.end(&r.Entry, err)
-	case !staysForGood && isSurplus && err != nil: // The sender must not learn the name.
-		a.end(&tree.Entry{Kind: tree.Dir}, errors.New("cannot move a file of the user aside: see the permissions and the free space of the inbox"))
+	default:
+		a.keep(r.Name)
+		if a.Listing.Get(r.Name) == nil && ctx.Err() == nil { // The sender must not learn the name.
+			a.end(&tree.Entry{Kind: tree.Dir}, errNotMoved)
+		}
+	}
+}
+
+var errNotMoved = errors.New("cannot move a file of the user aside: see the permissions and the free space of the inbox")
+
+// noteRemoved counts and reports a removal, if it was that of a delivered file.
+func (a *applier) noteRemoved(r tree.Removal) {
+	isCopy := r.Kind == tree.File && r.Owner != tree.User && !r.IsModified
+	if isCopy {
+		a.mu.Lock()
+		a.summary.Deleted++
+		a.mu.Unlock()
+	}
+	if wasInstalled := r.Kind == tree.Gone && r.Digest != (tree.Digest{}); isCopy || wasInstalled {
+		a.Tree.Keeper.Notify(filemq.Event{Kind: filemq.Deleted, Entry: filemq.Entry{Path: a.Tree.Name(r.Name), Deleted: true}})
 	}
 }
 

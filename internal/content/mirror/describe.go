@@ -14,11 +14,14 @@ import (
 
 // describe adds the warnings about what a plan leaves different. They name only what is or was the sender's.
 func (r *Round) describe(plan *tree.Plan) {
-	var unmounted, kept, users []string
+	var unmounted, kept, users, needed []string
+	for _, l := range plan.Needed {
+		needed = append(needed, l.Name)
+	}
 	for _, l := range plan.Extra {
 		switch {
 		case l.Kind == tree.Dir:
-		case l.Owner == tree.Own && l.LostDisk != "":
+		case l.IsStranded():
 			unmounted = append(unmounted, l.Name)
 		case l.Owner == tree.Own:
 			kept = append(kept, l.Name)
@@ -30,11 +33,12 @@ func (r *Round) describe(plan *tree.Plan) {
 	s.Had = plan.Same
 	s.warn("keeping %s, which the source lacks, because the original disk is no longer mounted there", top, unmounted)
 	s.warn("keeping %s, which the source lacks, because it is not a copy", top, users)
+	why := "the copy was modified"
 	if r.IsPlain {
-		s.warn("keeping %s, which the source lacks, because the copy was modified, or this source has no record of its deletion", top, kept)
-	} else {
-		s.warn("keeping %s, which the source lacks, because the copy was modified, or a file that has not arrived needs its content", top, kept)
+		why += ", or this source has no record of its deletion"
 	}
+	s.warn("keeping %s, which the source lacks, because "+why, top, kept)
+	s.warn("keeping %s, which the source lacks, until its content has been stored under its new name", top, needed)
 	s.warn("%s stays private while it contains something that is not as in the source", top, plan.Closed)
 	if r.Tree.Policy.Exact && !r.policy.Exact {
 		s.Warnings = append(s.Warnings, "--exact has no effect, because this mirror has not created the directory: hand it over with --adopt")

@@ -50,6 +50,8 @@ var (
 		"choose another name with --as, or move those files away there")
 )
 
+var rivalErrors = map[tree.Rivalry]error{tree.OtherSource: ErrOtherSource, tree.OtherSender: ErrOtherSender}
+
 // Run performs the round. An error means that it was refused or interrupted, so it has deleted only what was in the way.
 func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	if r.Tree.IsSource {
@@ -61,6 +63,9 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 		return nil, err
 	}
 	isFirst := s.previous == nil
+	if !isFirst && rivalry != tree.NoRival { // It has taken over.
+		return nil, rivalErrors[rivalry]
+	}
 	r.setPolicy()
 	source, tops, trust := r.Listing, []string{""}, filestore.TrustTimes
 	switch {
@@ -68,7 +73,7 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 		trust = filestore.TrustNothing
 	case isFirst && !r.IsPlain:
 		trust = filestore.TrustChangeTime
-	case !isFirst && rivalry == tree.NoRival:
+	case !isFirst:
 		changed := r.setDue(s)
 		if !r.IsAudit {
 			tops = source.Scope(changed)
@@ -92,7 +97,7 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	var plan *tree.Plan
 	if r.due != nil {
 		plan = tree.NewPlan(source, local, &r.policy)
-	} else if plan, err = r.admit(ctx, local, rivals, rivalry, isFirst); err != nil {
+	} else if plan, err = r.admit(ctx, local, rivals, rivalry); err != nil {
 		return nil, err
 	}
 	if err := r.checkDisk(plan); err != nil {
@@ -160,10 +165,12 @@ func (r *Round) setDue(s *Session) (changed map[string]bool) {
 		changed[name] = true
 	}
 	r.due = maps.Clone(changed)
-	for name := range changed { // Something may be in the place of their directories.
-		for name != "" && r.Listing.Get(name) != nil {
-			name = tree.Parent(name)
-			r.due[name] = true
+	for name := range changed {
+		// Something may be in the place of the directories of an entry, and a deletion may leave them empty.
+		for dir, isListed := name, r.Listing.Get(name) != nil; dir != ""; {
+			if dir = tree.Parent(dir); isListed || r.Listing.Get(dir) == nil {
+				r.due[dir] = true
+			}
 		}
 	}
 	r.changed = changed
@@ -171,8 +178,8 @@ func (r *Round) setDue(s *Session) (changed map[string]bool) {
 }
 
 // admit decides whether the mirror may feed the directory, hands that over if necessary, and returns the plan.
-// local is the whole copy.
-func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Feeder, rivalry tree.Rivalry, isFirst bool) (*tree.Plan, error) {
+// It is for a first round, so local is the whole copy.
+func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Feeder, rivalry tree.Rivalry) (*tree.Plan, error) {
 	t := r.Tree
 	if !r.isRecorded && !r.IsPlain {
 		if rivalry = max(rivalry, tree.RivalryIn(local, &r.policy)); r.HadOtherSource {
@@ -183,25 +190,26 @@ func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Fee
 		r.feeder.IsOwner = len(local) <= 1 || (hasMarks && local[0].Owner == tree.Own)
 	}
 	r.ownsTop = t.IsSenders && len(local) > 0 && local[0].Owner == tree.Own
-	adopts := t.Adopt != nil && isFirst
-	takesOver := rivalry != tree.NoRival && isFirst && r.Force && (t.MayHandOver || rivalry == tree.OtherSource)
+	adopts := t.Adopt != nil
+	takesOver := rivalry != tree.NoRival && r.Force && (t.MayHandOver || rivalry == tree.OtherSource)
 	switch {
 	case adopts && !r.mayAdopt(local, rivalry):
 		return nil, errUnrelated
 	case adopts || takesOver:
-		if err := r.handOver(ctx, local, rivals, adopts); err != nil {
+		if err := r.handOver(ctx, local, rivals, rivalry); err != nil {
 			return nil, err
 		}
+		rivals = nil
 		rivalry = tree.NoRival
 	case rivalry == tree.OtherSender:
 		return nil, ErrOtherSender
 	}
 	r.setRights()
 	plan := tree.NewPlan(r.Listing, local, &r.policy)
-	if rivalry == tree.OtherSource && (plan.Loses() || !isFirst) {
+	if rivalry == tree.OtherSource && plan.Loses() {
 		return nil, ErrOtherSource
 	}
-	return plan, r.record()
+	return plan, r.record(rivals...)
 }
 
 // mayAdopt reports whether a directory that is waiting for its mirror looks like a copy of this source.
@@ -216,9 +224,9 @@ func (r *Round) mayAdopt(local []tree.Local, rivalry tree.Rivalry) bool {
 }
 
 // handOver gives the directory to this mirror. A check only pretends to.
-func (r *Round) handOver(ctx context.Context, local []tree.Local, rivals []tree.Feeder, adopts bool) error {
-	t := r.Tree
-	taken := tree.HandOver(r.Listing, local, &r.policy, adopts)
+func (r *Round) handOver(ctx context.Context, local []tree.Local, rivals []tree.Feeder, rivalry tree.Rivalry) error {
+	t, adopts := r.Tree, r.Tree.Adopt != nil
+	taken := tree.HandOver(r.Listing, local, &r.policy, rivalry, adopts)
 	r.feeder.IsSettled = false
 	r.feeder.IsOwner = r.feeder.IsOwner || adopts || slices.ContainsFunc(rivals, func(f tree.Feeder) bool { return f.Top == t.Top && f.IsOwner })
 	t.IsSenders = t.IsSenders || adopts || (len(local) > 0 && local[0].Owner == tree.Own)
@@ -257,7 +265,7 @@ func (r *Round) record(replaced ...tree.Feeder) error {
 // checkDisk returns an error if the copy has files from a disk that has contained the whole source, and is gone.
 func (r *Round) checkDisk(plan *tree.Plan) error {
 	for _, l := range plan.Extra {
-		if l.Owner == tree.Own && !r.IsPlain && slices.Contains(r.Bare, l.LostDisk) {
+		if l.IsStranded() && !r.IsPlain && slices.Contains(r.Bare, l.LostDisk) {
 			const text = "nothing was changed, because the disk of the source is no longer mounted: mount it, or remove the copies of its files, such as %s"
 			return fmt.Errorf(text, tree.Join(r.Top, l.Name))
 		}

@@ -58,10 +58,12 @@ func (a *applier) store(ctx context.Context) error {
 	todo = a.again
 	a.again = nil
 	a.isLastTry = true
-	slices.SortFunc(todo, func(x, y tree.Put) int { return tree.ByName(*x.Entry, *y.Entry) })
+	slices.SortFunc(todo, byName)
 	a.remove(ctx, slices.DeleteFunc(slices.Clone(a.plan.Delete), func(r tree.Removal) bool { return r.Kind == tree.Dir || a.readers[r.Name] > 0 }))
 	return a.fetch(ctx, a.reuse(ctx, todo, true))
 }
+
+func byName(a, b tree.Put) int { return strings.Compare(a.Name, b.Name) }
 
 // pin opens a copy that is about to lose its name, if a put has yet to read it.
 func (a *applier) pin(name string) {
@@ -97,14 +99,11 @@ func (a *applier) reuse(ctx context.Context, puts []tree.Put, isCleared bool) (r
 			delete(waiting, name)
 		}
 	}
-	for failed := a.summary.Failed; ctx.Err() == nil; {
-		if len(ready) == 0 && isCleared && len(a.again) == 0 && a.summary.Failed == failed {
-			for name := range waiting {
-				if a.pin(name); len(ready) < maxWrites {
-					release(name)
-					continue
-				}
-				break
+	for ctx.Err() == nil {
+		if len(ready) == 0 && isCleared && len(a.again) == 0 {
+			for _, name := range a.cycles(waiting) {
+				a.pin(name)
+				release(name)
 			}
 		}
 		if len(ready) == 0 {
@@ -126,6 +125,23 @@ func (a *applier) reuse(ctx context.Context, puts []tree.Put, isCleared bool) (r
 		})
 	}
 	return slices.AppendSeq(rest, maps.Values(waiting))
+}
+
+// cycles returns one name from each of some cycles of puts that wait only for each other.
+func (a *applier) cycles(waiting map[string]tree.Put) (names []string) {
+	isSeen := map[string]bool{}
+	for start := range waiting {
+		for name := start; !isSeen[name] && a.readers[name] == 1; name = waiting[name].From {
+			isSeen[name] = true
+			if waiting[name].From == start {
+				names = append(names, start)
+			}
+		}
+		if len(names) == a.writers() {
+			break
+		}
+	}
+	return names
 }
 
 // writers returns how many files may be written concurrently. A nearly full disk has room for one at a time.
@@ -188,7 +204,7 @@ func (a *applier) openCopy(name string, file *os.File, e *tree.Entry) (_ io.Read
 
 // fetch stores the files whose content must come from the source, and the empty directories.
 func (a *applier) fetch(ctx context.Context, puts []tree.Put) error {
-	slices.SortFunc(puts, func(x, y tree.Put) int { return tree.ByName(*x.Entry, *y.Entry) })
+	slices.SortFunc(puts, byName)
 	var small, deltas, large []tree.Put
 	for _, put := range puts {
 		switch isUpdate := put.Old != nil && put.Old.Kind == tree.File; {
@@ -333,7 +349,6 @@ func (a *applier) finish(put tree.Put, had int64, err error) {
 	case mayRetry:
 		a.again = append(a.again, put)
 	case err != nil:
-		a.isNeeded[put.Digest] = true
 	case put.Kind == tree.Dir:
 		a.created = append(a.created, put.Name)
 	case put.From != "":

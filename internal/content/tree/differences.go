@@ -1,5 +1,10 @@
 package tree
 
+import (
+	"maps"
+	"slices"
+)
+
 // A Difference is an entry in which a copy differs from its source.
 type Difference struct {
 	Name  string `json:"name"`
@@ -20,6 +25,7 @@ const (
 )
 
 // Differences lists what a plan has found, except for times. It names only the sender's entries, and counts the others.
+// A name may be listed more than once, and then its first kind is the most telling.
 func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 	add := func(e *Entry, kind string) { all = append(all, Difference{e.Name, e.Kind == Dir, kind}) }
 	addSurplus := func(l *Local, kind string) {
@@ -31,12 +37,16 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 			unnamed++
 		}
 	}
+	pairs := slices.Concat(p.Blocked, p.Waiting)
 	for _, put := range p.Put {
-		add(put.Entry, Pair{put.Entry, put.Old}.kind())
+		pairs = append(pairs, Pair{put.Entry, put.Old})
 	}
-	for _, pairs := range [...][]Pair{p.Blocked, p.Waiting} {
-		for _, pair := range pairs {
-			add(pair.Entry, pair.kind())
+	implied := maps.Clone(p.implied)
+	for _, pair := range pairs {
+		add(pair.Entry, pair.kind())
+		for dir := Parent(pair.Name); implied[dir] != nil; dir = Parent(dir) {
+			add(implied[dir], Missing)
+			delete(implied, dir)
 		}
 	}
 	for _, pair := range p.Touch {
@@ -50,6 +60,9 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 	for _, pair := range p.Open {
 		add(pair.Entry, OtherMode)
 	}
+	for _, name := range p.Closed {
+		add(p.Dirs[name], OtherMode)
+	}
 	for _, r := range p.Clear {
 		if r.Action == Delete {
 			addSurplus(r.Local, ToDelete)
@@ -58,7 +71,7 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 	for _, r := range p.Delete {
 		addSurplus(r.Local, ToDelete)
 	}
-	for _, l := range p.Extra {
+	for _, l := range slices.Concat(p.Extra, p.Needed) {
 		addSurplus(l, Extra)
 	}
 	return all, unnamed

@@ -54,17 +54,16 @@ func (f Feeder) Rivals(known []Feeder, excludes func(f Feeder, dir string) bool)
 	return rivals, worst
 }
 
-// isEarlierCopy reports whether l is an unmodified copy from another mirror.
-func isEarlierCopy(l *Local) bool {
-	isOwn := l.Owner == Own && l.Mark == Marked && l.LostDisk == ""
-	return l.Kind == File && l.Mark != Unmarked && !l.IsModified && l.Owner != User && !isOwn
+// isMirrored reports whether l is an unmodified copy from any mirror.
+func (l *Local) isMirrored() bool {
+	return l.Kind == File && l.Mark != Unmarked && !l.IsModified && l.Owner != User
 }
 
 // RivalryIn returns the rivalry that the marks of a copy show. Releases up to 0.10.0 stored no Feeder.
 func RivalryIn(local []Local, policy *Policy) (worst Rivalry) {
 	for i := range local {
 		switch l := &local[i]; {
-		case !isEarlierCopy(l) || policy.Ignores(l.Name, false):
+		case !l.isMirrored() || policy.Ignores(l.Name, false):
 		case l.Owner != Own:
 			return OtherSender
 		case l.Mark == Foreign:
@@ -74,11 +73,13 @@ func RivalryIn(local []Local, policy *Policy) (worst Rivalry) {
 	return worst
 }
 
-// Loses reports whether a plan deletes, replaces or moves any file.
+// Loses reports whether a plan deletes, replaces or moves any file, now or once a file of the source has settled.
 func (p *Plan) Loses() bool {
-	isFile := func(r Removal) bool { return r.Kind == File }
+	hasFile := func(r Removal) bool { return r.Kind == File || r.Action != Delete }
 	replaces := func(put Put) bool { return put.Old != nil && put.Old.Kind == File }
-	return slices.ContainsFunc(p.Clear, isFile) || slices.ContainsFunc(p.Delete, isFile) || slices.ContainsFunc(p.Put, replaces)
+	willReplace := func(pair Pair) bool { return pair.Old != nil && pair.Old.Kind != Gone }
+	return slices.ContainsFunc(p.Clear, hasFile) || slices.ContainsFunc(p.Delete, hasFile) ||
+		slices.ContainsFunc(p.Put, replaces) || slices.ContainsFunc(p.Waiting, willReplace) || len(p.Needed) > 0
 }
 
 // MayAdopt reports whether a source has the paths of at least half of the files in a directory. Hidden files count only
@@ -107,25 +108,25 @@ func MayAdopt(source Listing, local []Local, policy *Policy) bool {
 
 // HandOver makes the sender the owner of the unmodified copies from other mirrors, and returns them. With adopts, it
 // also gets the files that are identical to their source, and the directories that the source has.
-func HandOver(source Listing, local []Local, policy *Policy, adopts bool) (taken []*Local) {
+func HandOver(source Listing, local []Local, policy *Policy, rivalry Rivalry, adopts bool) (taken []*Local) {
 	for i := range local {
 		l := &local[i]
 		e := source.Get(l.Name)
-		isIdentical := e != nil && l.Kind == File && e.Kind.HasContent() && e.Digest == l.Digest
+		isAdopted := adopts && e != nil && l.Kind != Gone && Pair{e, l}.isPresent()
+		var isTaken bool
 		switch {
 		case policy.Ignores(l.Name, l.Kind == Dir):
-			continue
 		case l.Kind == Dir:
-			if isShared := e != nil && e.Kind == Dir; l.Owner == Own || (l.Owner == User && !(adopts && isShared)) {
-				continue
-			}
-		case l.Owner == Other && !adopts:
-			continue
-		case !isEarlierCopy(l) && !(adopts && isIdentical && !l.IsCopy()):
-			continue
+			isTaken = l.Owner != Own && (l.Owner != User || isAdopted)
+		case l.IsCopy(): // Without a rival, a disk that is missing may return.
+			isTaken = l.Mark == Foreign || (l.Mark == Marked && l.IsStranded() && rivalry != NoRival)
+		default:
+			isTaken = isAdopted || (l.isMirrored() && (l.Owner != Other || adopts))
 		}
-		*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned}
-		taken = append(taken, l)
+		if isTaken {
+			*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned}
+			taken = append(taken, l)
+		}
 	}
 	return taken
 }

@@ -80,11 +80,14 @@ func (l Listing) Get(name string) *Entry {
 	return nil
 }
 
-// within returns the entries below a directory other than the top.
-func (l Listing) within(dir string) Listing {
-	from, _ := l.Index(dir + "/")
-	to, _ := l.Index(dir + string('/'+1))
-	return l[from:to]
+// within returns the range of the entries below a directory.
+func (l Listing) within(dir string) (from, to int) {
+	if dir == "" {
+		return min(1, len(l)), len(l)
+	}
+	from, _ = l.Index(dir + "/")
+	to, _ = l.Index(dir + string('/'+1))
+	return from, to
 }
 
 // ByName orders entries as in a Listing.
@@ -98,9 +101,8 @@ func (l Listing) Replace(names []string, entries Listing) Listing {
 		if i, ok := l.Index(name); ok {
 			isDropped[i] = true
 		}
-		from, _ := l.Index(name + "/")
-		for i := range l.within(name) {
-			isDropped[from+i] = true
+		for i, end := l.within(name); i < end; i++ {
+			isDropped[i] = true
 		}
 	}
 	next := make(Listing, 0, len(l)+len(entries))
@@ -172,13 +174,15 @@ func (l Listing) Scope(changed map[string]bool) (tops []string) {
 }
 
 // Select returns the part of the listing with some names, their parents, and everything below them.
+// None of the names may be below another one.
 func (l Listing) Select(tops []string) (part Listing) {
 	if slices.Contains(tops, "") {
 		return l
 	}
 	isSelected := map[string]bool{}
 	for _, name := range tops {
-		part = append(part, l.within(name)...)
+		from, to := l.within(name)
+		part = append(part, l[from:to]...)
 		for ; !isSelected[name]; name = Parent(name) {
 			isSelected[name] = true
 			if e := l.Get(name); e != nil {

@@ -96,7 +96,8 @@ var ErrMalformed = errors.New("malformed listing")
 // maxName limits a name, in bytes.
 const maxName = 4096
 
-// ParsePage decodes a page, and retains data. The caller must validate the names.
+// ParsePage decodes a page, and retains data. The caller must validate the names, and reject a zero digest,
+// which would match the files of a copy whose digests are unknown.
 func ParsePage(data []byte) (page Page, err error) {
 	rest := data
 	number := func(limit int64) int64 {
@@ -137,7 +138,7 @@ func ParsePage(data []byte) (page Page, err error) {
 	return newPage(data, entries), nil
 }
 
-// Listing joins the pages, and makes them share its memory. It fails unless they are in order, and begin with the top.
+// Listing joins the pages, and makes them share its memory. It fails unless they form a Listing.
 func (p Pages) Listing() (Listing, error) {
 	count := 0
 	for i := range p {
@@ -151,6 +152,10 @@ func (p Pages) Listing() (Listing, error) {
 	isValid := len(l) > 0 && l[0].Name == "" && l[0].Kind == Dir
 	for i := 1; i < len(l) && isValid; i++ {
 		isValid = l[i-1].Name < l[i].Name
+		if dir := Parent(l[i].Name); isValid && dir != Parent(l[i-1].Name) {
+			parent := l[:i].Get(dir)
+			isValid = parent != nil && parent.Kind == Dir
+		}
 	}
 	if !isValid {
 		return nil, ErrMalformed

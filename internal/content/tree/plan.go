@@ -44,34 +44,45 @@ type Plan struct {
 	Waiting []Pair   // the source is still being written
 	Drifted []string // they are not due
 	Extra   []*Local // the source lacks them
-	Closed  []string // directories that gain no permissions, because they contain any of the above
-
+	Needed  []*Local // the source lacks them, but an entry that is Blocked or Waiting has their content
 	Unowned []string // identical files that are not the sender's, so it cannot update them
-	Same    int      // the number of files that have the right content
+	Closed  []string // directories that gain no permissions, because they contain any of the above or an ignored name
+
+	Same int // the number of files that have the right content
+
+	implied map[string]*Entry // the missing directories that are created for their entries
 }
 
 // NewPlan compares a copy with its source. local must be sorted by name, and contain the parents of its entries.
 func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 	p := &planner{
-		Plan: Plan{Dirs: map[string]*Entry{}}, Policy: policy, source: source,
-		content: map[Digest]string{}, stays: map[string]bool{}, isHeld: map[string]bool{}, inTheWay: map[string]Action{},
+		Plan: Plan{Dirs: map[string]*Entry{}, implied: map[string]*Entry{}}, Policy: policy, source: source,
+		content: map[Digest]string{}, inTheWay: map[string]Action{},
+		isNeeded: map[string]bool{}, stays: map[string]bool{}, isHeld: map[string]bool{}, isLost: map[string]bool{},
 	}
-	pairs, surplus := match(source, local)
-	for _, l := range slices.Backward(surplus) {
-		p.addSurplus(l)
-	}
-	for i := range local {
-		// A sender must not learn what the user's files, or those of others, contain.
-		if l := &local[i]; l.IsCopy() && p.content[l.Digest] == "" && !p.Ignores(l.Name, false) {
-			p.content[l.Digest] = l.Name
+	pairs, unmatched := match(source, local)
+	p.findContent(pairs, local)
+	var surplus []*Local
+	for _, l := range slices.Backward(unmatched) {
+		switch above := p.nearest(l.Name); {
+		case l.Kind != Gone && above.Kind != Unknown && (above.Name == l.Name || above.Kind != Dir):
+			p.addObstacle(l, above)
+		default:
+			surplus = append(surplus, l)
+			p.isLost[above.Name] = p.isLost[above.Name] || l.IsStranded()
 		}
 	}
 	for _, pair := range pairs {
 		p.addEntry(pair)
 	}
-	p.keepNeeded()
+	for _, l := range surplus {
+		if !p.removes(l) && l.Kind != Gone {
+			p.stays[Parent(l.Name)] = true
+			p.hold(l.Name)
+		}
+	}
 	for _, pair := range slices.Backward(pairs) {
-		if pair.Kind == Dir && pair.Old != nil && pair.Old.Kind == Dir && !p.Ignores(pair.Name, true) {
+		if pair.Kind == Dir && pair.isPresent() && !p.Ignores(pair.Name, true) {
 			p.addModes(pair)
 		}
 	}
@@ -82,34 +93,59 @@ type planner struct {
 	Plan
 	*Policy
 	source   Listing
-	content  map[Digest]string // a copy with each digest
+	content  map[Digest]string // for each digest that the copy lacks under some name, a copy that has it, or ""
+	inTheWay map[string]Action // for a name of the source, what must happen to the obstacle there
+	isNeeded map[string]bool   // the copies whose content cannot reach its new name yet
 	stays    map[string]bool   // the directories of the copy that keep an entry
 	isHeld   map[string]bool   // those that keep something, at any depth, which is not as in the source
-	inTheWay map[string]Action // for a name of the source, what must happen to the obstacle there
-	lost     map[string]bool   // the directories of the source below which a disk is missing
+	isLost   map[string]bool   // the directories of the source below which a disk is missing
 }
 
-// match pairs the entries by name. surplus has the local ones that the source lacks, or has as another kind.
-func match(source Listing, local []Local) (pairs []Pair, surplus []*Local) {
-	pairs = make([]Pair, len(source))
-	next := 0
-	for i := range source {
-		pairs[i].Entry = &source[i]
-		for ; next < len(local) && local[next].Name <= source[i].Name; next++ {
-			l := &local[next]
-			isFile := l.Kind == File || l.Kind == Gone
-			if l.Name == source[i].Name {
-				pairs[i].Old = l
-			}
-			if isSameKind := l.Kind == source[i].Kind || (isFile && source[i].Kind.HasContent()); pairs[i].Old != l || !isSameKind || l.Kind == Unknown {
-				surplus = append(surplus, l)
-			}
+// isPresent reports whether the copy has the directory, or the content of the file.
+func (p Pair) isPresent() bool {
+	if p.Old == nil || p.Kind == Unknown {
+		return false
+	}
+	return p.Old.Digest == p.Digest && (p.Kind == Dir) == (p.Old.Kind == Dir)
+}
+
+// findContent finds the copies that have content which is missing under another name. It reads only the sender's
+// own, because a sender must not learn what other files contain.
+func (p *planner) findContent(pairs []Pair, local []Local) {
+	for _, pair := range pairs {
+		if pair.Size > 0 && !pair.isPresent() { // Any file is empty while it is being rewritten.
+			p.content[pair.Digest] = ""
 		}
 	}
-	for ; next < len(local); next++ {
-		surplus = append(surplus, &local[next])
+	for i := range local {
+		l := &local[i]
+		if found, isWanted := p.content[l.Digest]; isWanted && found == "" && l.IsCopy() && !p.Ignores(l.Name, false) {
+			p.content[l.Digest] = l.Name
+		}
 	}
-	return pairs, surplus
+}
+
+// match pairs the entries by name. unmatched has the local ones that the source lacks, or has as another kind.
+func match(source Listing, local []Local) (pairs []Pair, unmatched []*Local) {
+	pairs = make([]Pair, len(source))
+	for i := range source {
+		pairs[i].Entry = &source[i]
+	}
+	at := 0
+	for i := range local {
+		l := &local[i]
+		for at < len(source) && source[at].Name < l.Name {
+			at++
+		}
+		if at < len(source) && source[at].Name == l.Name {
+			pairs[at].Old = l
+			if kind := source[at].Kind; (l.Kind == Dir && kind == Dir) || ((l.Kind == File || l.Kind == Gone) && kind.HasContent()) {
+				continue
+			}
+		}
+		unmatched = append(unmatched, l)
+	}
+	return pairs, unmatched
 }
 
 // nearest returns the entry of the source at or above a name.
@@ -130,51 +166,30 @@ func (p *planner) hold(name string) {
 	}
 }
 
-// addSurplus decides about an entry that the source lacks. Those in a directory must have been added before it.
-func (p *planner) addSurplus(l *Local) {
-	above := p.nearest(l.Name)
-	isIgnored := above.Kind == Unknown || p.Ignores(l.Name, l.Kind == Dir)
-	isObstacle := above.Kind != Unknown && (above.Name == l.Name || above.Kind != Dir)
+// removes adds the removal of an entry that the source lacks, or reports that it stays. Those in a directory must
+// come before it.
+func (p *planner) removes(l *Local) bool {
+	above, action := p.nearest(l.Name), Keep
 	switch {
+	case above.Kind == Unknown || p.Ignores(l.Name, l.Kind == Dir) || p.stays[l.Name]:
+		return false
+	case l.Kind == Gone && !p.IsDue(l.Name):
+		return false
 	case l.Kind == Gone:
-		if !isIgnored && p.IsDue(l.Name) {
-			p.Delete = append(p.Delete, Removal{l, Delete})
-		}
-		return
-	case isObstacle:
-		p.addObstacle(l, above, isIgnored)
-		return
-	case isIgnored:
-	case p.removes(l, above):
-		return
-	}
-	p.stays[Parent(l.Name)] = true
-	p.hold(l.Name)
-}
-
-// removes adds the removal of a surplus entry if there is one, or else notes that it stays.
-func (p *planner) removes(l *Local, above *Entry) bool {
-	action := p.surplus(l)
-	if l.Kind == Dir {
-		if p.stays[l.Name] {
-			return false
-		}
-		action = Keep
-		if (l.Owner == Own || p.Exact) && !l.IsPinned && !p.lost[above.Name] {
-			action = Delete
-		}
-	}
-	if l.LostDisk != "" {
-		if p.lost == nil {
-			p.lost = map[string]bool{}
-		}
-		p.lost[above.Name] = true
+		action = Delete
+	case l.IsPinned:
+	case l.Kind != Dir:
+		action = p.surplus(l)
+	case !p.isLost[above.Name] && (l.Owner == Own || (l.Owner == User && p.Exact)):
+		action = Delete
 	}
 	switch {
 	case action == Keep:
 		p.Extra = append(p.Extra, l)
 	case !p.IsDue(l.Name):
 		p.Drifted = append(p.Drifted, l.Name)
+	case p.isNeeded[l.Name]:
+		p.Needed = append(p.Needed, l)
 	default:
 		p.Delete = append(p.Delete, Removal{l, action})
 		return true
@@ -184,13 +199,15 @@ func (p *planner) removes(l *Local, above *Entry) bool {
 
 // addObstacle adds an entry that has the name of wanted, or is below that name. The sender's copies there are
 // deleted, and the rest is moved as a whole. If anything must stay, nothing is changed.
-func (p *planner) addObstacle(l *Local, wanted *Entry, isIgnored bool) {
+func (p *planner) addObstacle(l *Local, wanted *Entry) {
 	action := p.obstacle(l, false)
-	if l.Kind == Dir && (l.Owner == Own || (action == Keep && !l.IsPinned)) {
-		action = Delete // It is empty by then, so nothing is lost.
-	}
-	if isIgnored || !p.IsDue(wanted.Name) || wanted.Kind == Fresh || p.Ignores(wanted.Name, wanted.Kind == Dir) {
+	switch {
+	case l.IsPinned || p.Ignores(l.Name, l.Kind == Dir) || p.Ignores(wanted.Name, wanted.Kind == Dir):
 		action = Keep
+	case !p.IsDue(wanted.Name) || p.mustWait(Pair{Entry: wanted}):
+		action = Keep
+	case l.Kind == Dir && (l.Owner == Own || action == Keep):
+		action = Delete // Only an empty one is, so nothing is lost.
 	}
 	whole, hasOthers := p.inTheWay[wanted.Name]
 	if !hasOthers || (whole != Keep && action != Delete) {
@@ -223,26 +240,24 @@ func (p *planner) obstacleOf(name string) (_ Action, exists bool) {
 // addEntry decides about an entry of the source.
 func (p *planner) addEntry(pair Pair) {
 	e, l := pair.Entry, pair.Old
-	isPresent := l != nil && (l.Kind == e.Kind || e.Kind.HasContent()) && l.Digest == e.Digest
 	obstacle, hasObstacle := p.obstacleOf(e.Name)
 	switch {
-	case e.Kind == Unknown || p.Ignores(e.Name, e.Kind == Dir):
-	case isPresent && e.Kind == Dir:
-	case isPresent:
+	case e.Kind == Unknown || (e.Kind == Dir && pair.isPresent() && !p.Ignores(e.Name, true)):
+	case p.Ignores(e.Name, e.Kind == Dir):
+		p.skip(pair)
+	case pair.isPresent():
 		p.addIdentical(pair)
 	case !p.IsDue(e.Name):
 		p.Drifted = append(p.Drifted, e.Name)
-		p.holdIfThere(pair)
-	case e.Kind != Dir && p.mustWait(pair):
+		p.skip(pair)
+	case p.mustWait(pair):
 		p.Waiting = append(p.Waiting, pair)
-		p.holdIfThere(pair)
+		p.postpone(pair)
 	case hasObstacle && obstacle == Keep:
 		p.block(pair)
-	case e.Kind == Dir:
-		if !p.hasEntries(e.Name) { // Any other one is created for them.
-			p.Put = append(p.Put, Put{Entry: e, Old: l, NeedsClear: hasObstacle})
-		}
-	case l != nil && l.Kind == File:
+	case e.Kind == Dir && l == nil && p.hasEntries(e.Name):
+		p.implied[e.Name] = e
+	case e.Kind != Dir && l != nil && l.Kind == File:
 		p.replace(pair)
 	default:
 		p.Put = append(p.Put, Put{e, l, p.content[e.Digest], hasObstacle})
@@ -250,32 +265,37 @@ func (p *planner) addEntry(pair Pair) {
 }
 
 func (p *planner) hasEntries(dir string) bool {
-	below := p.source[1:]
-	if dir != "" {
-		below = p.source.within(dir)
-	}
-	return slices.ContainsFunc(below, func(e Entry) bool { return e.Kind == File || e.Kind == Dir })
+	from, to := p.source.within(dir)
+	return slices.ContainsFunc(p.source[from:to], func(e Entry) bool {
+		return (e.Kind == File || e.Kind == Dir) && !p.Ignores(e.Name, e.Kind == Dir)
+	})
 }
 
-func (p *planner) holdIfThere(pair Pair) {
+// skip notes that whatever has the name of an entry stays as it is.
+func (p *planner) skip(pair Pair) {
 	if pair.Old != nil && pair.Old.Kind != Gone {
 		p.hold(pair.Name)
 	}
 }
 
-func (p *planner) block(pair Pair) {
-	p.Blocked = append(p.Blocked, pair)
-	p.hold(pair.Name)
+// postpone skips an entry that a later round may store, and keeps its content for that.
+func (p *planner) postpone(pair Pair) {
+	p.skip(pair)
+	p.isNeeded[p.content[pair.Digest]] = true
 }
 
-// mustWait reports whether a version that may be incomplete is to be skipped.
+func (p *planner) block(pair Pair) {
+	p.Blocked = append(p.Blocked, pair)
+	p.postpone(pair)
+}
+
+// mustWait reports whether an entry is a version that may be incomplete, and is to be skipped.
 func (p *planner) mustWait(pair Pair) bool {
 	e, l := pair.Entry, pair.Old
-	_, hasObstacle := p.inTheWay[e.Name]
 	switch {
-	case e.Kind == File:
+	case e.Kind != Fresh && e.Kind != Growing:
 		return false
-	case p.Growth == Settled || (hasObstacle && e.Kind == Fresh):
+	case p.Growth == Settled:
 		return true
 	case p.content[e.Digest] != "":
 		return false // Another file has had this content.
@@ -310,28 +330,13 @@ func (p *planner) addIdentical(pair Pair) {
 	isOwn := l.Owner == Own || (l.Owner == Yielded && p.TakesOver)
 	if !isOwn {
 		p.Unowned = append(p.Unowned, e.Name)
+		p.hold(e.Name) // It may be more accessible than its source.
 	}
 	hasOtherTime := p.HasTimes && l.ModTime != e.ModTime
 	isOutdated := isOwn && (!l.IsCopy() || l.Mark != Marked || l.LostDisk != "" || hasOtherTime || p.hasOtherGroup(pair))
 	if (isOutdated || p.ModeOf(e, l) != l.Mode) && p.IsDue(e.Name) {
 		p.Touch = append(p.Touch, pair)
 	}
-}
-
-// keepNeeded spares the surplus files whose content has yet to reach its new name.
-func (p *planner) keepNeeded() {
-	isNeeded := map[Digest]bool{}
-	for _, pair := range slices.Concat(p.Blocked, p.Waiting) {
-		isNeeded[pair.Digest] = pair.Kind != Dir
-	}
-	p.Delete = slices.DeleteFunc(p.Delete, func(r Removal) bool {
-		isKept := r.Kind == File && isNeeded[r.Digest]
-		if isKept {
-			p.Extra = append(p.Extra, r.Local)
-			p.hold(r.Name)
-		}
-		return isKept
-	})
 }
 
 // ownerBits are the permissions that the owner of a directory always has.
@@ -343,12 +348,12 @@ func (p *planner) addModes(pair Pair) {
 	wanted := p.ModeOf(e, l)
 	gains := wanted&^l.Mode&^ownerBits != 0
 	if gains || p.hasOtherGroup(pair) {
-		p.Dirs[e.Name] = &Entry{Name: e.Name, Kind: Dir, Mode: l.Mode & wanted, Group: l.Group}
+		p.Dirs[e.Name] = &Entry{Name: e.Name, Kind: Dir, Mode: wanted & (l.Mode | ownerBits), Group: l.Group}
 	}
 	if !p.IsDue(e.Name) {
 		return
 	}
-	if l.Mode&^wanted != 0 || (!gains && wanted != l.Mode) {
+	if wanted&(l.Mode|ownerBits) != l.Mode {
 		p.Restrict = append(p.Restrict, *cmp.Or(p.Dirs[e.Name], e))
 	}
 	switch {

@@ -25,6 +25,9 @@ type Local struct {
 // IsCopy reports whether l is a file that the sender has delivered, and that nobody has modified.
 func (l *Local) IsCopy() bool { return l.Kind == File && l.Owner == Own && !l.IsModified }
 
+// IsStranded reports whether l is the sender's, and comes from a disk that the source no longer has.
+func (l *Local) IsStranded() bool { return l.Owner == Own && l.LostDisk != "" }
+
 // Action is what happens to an entry of a copy that the source does not want.
 type Action byte
 
@@ -68,7 +71,7 @@ type Policy struct {
 // surplus returns what happens to a file that the source lacks.
 func (p *Policy) surplus(l *Local) Action {
 	switch {
-	case l.Owner == Own && l.LostDisk != "":
+	case l.IsStranded():
 		return Keep
 	case l.IsCopy() && l.Mark != Marked:
 		return p.Unmarked
@@ -89,7 +92,7 @@ func (p *Policy) isUsers(l *Local) bool {
 // by a regular file, and is one itself.
 func (p *Policy) obstacle(l *Local, isSameKind bool) Action {
 	switch {
-	case l.LostDisk != "" && !isSameKind:
+	case l.IsStranded() && !isSameKind:
 		return Keep
 	case l.Kind == File && MayReplace(l.Owner, l.IsModified, p.Overwrite && isSameKind && !p.Exact):
 		return Delete

@@ -56,8 +56,13 @@ func (c *Content) isHidden(name string) bool {
 // localUser is the owner of a tree that no sender has created.
 const localUser = "local"
 
+// treeOwnerOf identifies a sender to the store. Without security, any peer could use its name, so all
+// senders share their directories.
 func (c *Content) treeOwnerOf(sender string) string {
-	return disk.OwnerMode(c.senders.asOwner(c.ctx, sender))
+	if !c.senders.secure {
+		return fileguard.AnyOwner
+	}
+	return sender
 }
 
 // ownedTopOf returns the top directory of a name, and reports whether its owner decides who may do what in it.

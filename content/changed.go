@@ -18,8 +18,17 @@ import (
 // rule returns the rule of ownership for this sender.
 func (b *inbox) rule() fileguard.Rule {
 	return fileguard.Rule{
-		Receipts: b.senders.Receipts, AwaitFlushed: b.Store.AwaitFlushed,
+		Receipts: b.senders.Receipts, Store: b.Store, Permit: b.rights.check,
 		Sender: b.sender, Origin: b.receiptFor("").Origin, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
+	}
+}
+
+// terms returns the terms on which the store changes a name for this sender.
+func (b *inbox) terms(name string) fileguard.Terms {
+	return fileguard.Terms{
+		Owner: b.rights.c.treeOwnerOf(b.sender), Receipts: b.senders.Receipts, BeforeRename: b.beforeRename,
+		Permit:      func() error { return b.rights.check(name) },
+		MayBeSecret: b.owns, // The sender can open its copies again.
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -55,8 +54,7 @@ func (b *inbox) discardFailed(ctx context.Context, next *filemq.Entry, cause err
 	}
 	rule := b.rule()
 	rule.Overwrite = false // a local change may be replaced by a complete file, but not by one that may never arrive
-	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(next.Path) })
-	if rule.Discard(ctx, b.Store, next.Path) != nil {
+	if rule.Discard(ctx, next.Path) != nil {
 		return false
 	}
 	b.rights.c.log.Warn("deleted a file whose command has failed, to make room for another version", "file", next.Path)

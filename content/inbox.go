@@ -139,14 +139,14 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 		return nil, err
 	}
 	b.clear(ctx, name)
-	p, err := b.create(ctx, want, isMissing, b.Store.Create)
+	p, err := b.create(ctx, want, isMissing, b.CreateWith)
 	if errors.Is(err, fileguard.ErrForeign) && b.has(ctx, name, &want) {
 		return presentFile{b, want}, nil
 	}
 	return p, err
 }
 
-type createFunc = func(context.Context, filemq.Entry) (filemq.Partial, error)
+type createFunc = func(filemq.Entry, fileguard.Terms) (filestore.Partial, error)
 
 // createNow checks a file, and then starts or resumes it with the given store method. isMissing means that
 // the caller has just found no entry with that name. If one appears, Commit checks it.
@@ -159,7 +159,6 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 	if err := b.rights.check(name); err != nil {
 		return nil, err
 	}
-	ctx = fileguard.WithRename(ctx, b.beforeRename)
 	if !isMissing {
 		if err := b.Store.FollowRename(want, b.beforeRename); err != nil {
 			return nil, err
@@ -182,11 +181,11 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 	if err := b.rights.check(name); err != nil { // the rules may have changed during Ask
 		return nil, err
 	}
-	p, err := create(ctx, want)
+	p, err := create(want, b.terms(want.Path))
 	if errors.Is(err, fs.ErrExist) && b.mirror == nil { // Only the plan of a mirror knows what is excluded.
 		p, err = b.createInstead(ctx, want, create)
 	} else if err != nil && b.discardFailed(ctx, &want, err) {
-		p, err = create(ctx, want)
+		p, err = create(want, b.terms(want.Path))
 	}
 	if err != nil {
 		return nil, err
@@ -196,11 +195,11 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 
 // createInstead handles the conflict of a file with the sender's earlier files or directories. It
 // tries again even if it cannot remove them, because a concurrent operation may just have done so.
-func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
+func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filestore.Partial, error) {
 	if _, err := b.obstacles(want.Path, false); errors.Is(err, errOtherSender) {
 		return nil, err
 	} else if err != nil {
-		return create(ctx, want)
+		return create(want, b.terms(want.Path))
 	}
 	if !want.SHA256.IsZero() { // An outdated version must not remove anything.
 		if err := b.askGate(ctx, want.Path, want.SHA256, false); err != nil {
@@ -208,7 +207,7 @@ func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create cre
 		}
 	}
 	reason := b.makeWay(ctx, want.Path, false)
-	p, err := create(ctx, want)
+	p, err := create(want, b.terms(want.Path))
 	if reason != nil && errors.Is(err, fs.ErrExist) {
 		err = fmt.Errorf("%w: %w", err, reason)
 	}
@@ -247,13 +246,12 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 		return err
 	}
 	defer unlock(false)
-	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
-	return b.rule().Delete(ctx, b.Store, name, at, filemq.ErrDeclined)
+	return b.rule().Delete(ctx, name, at, filemq.ErrDeclined)
 }
 
 // checkedPartial is a partial file whose Commit checks ownership and permissions again.
 type checkedPartial struct {
-	filemq.Partial
+	filestore.Partial
 	in *inbox
 }
 
@@ -267,13 +265,13 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	if err != nil {
 		return filemq.Entry{}, err
 	}
-	permission := p.permission(&is)
-	ctx = fileguard.WithPermission(ctx, permission)
+	terms := b.terms(is.Path)
+	terms.Permit = p.permission(&is)
 	receipt := b.receiptFor(is.Path)
 	if b.mirror != nil {
 		receipt.Mirror = b.mirror.Mark(is.Path)
 	}
-	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, receipt, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := terms.Commit(ctx, p.Partial, is, receipt, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
 		}
@@ -281,7 +279,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 			b.rights.c.adoptions.noteArrival(is.Path)
 		}
 		present, err := b.lastCheck(ctx, is.Path, next, isFree)
-		if err = cmp.Or(permission(), err); err != nil {
+		if err = cmp.Or(terms.Permit(), err); err != nil {
 			return present, err
 		}
 		err = b.askGate(ctx, is.Path, next, true)

@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/sourcedirs"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -241,7 +240,6 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if !b.PreservesModes() {
 		return b.limitCopy(ctx, e)
 	}
-	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
 	if !disk.AreDirModes(e.Modes) {
 		if b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing
@@ -249,17 +247,17 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
 			return b.setParentModes(ctx, e)
 		}
-		return b.senders.SetModes(b.asOwner(ctx), e, b.Store.SetModes)
+		return b.Store.SetModes(ctx, e, b.terms(e.Path))
 	}
 	if err := b.admitDir(ctx, e); err != nil {
 		return err
 	}
-	err = b.Store.SetModes(b.asOwner(ctx), e)
+	err = b.Store.SetModes(ctx, e, b.terms(e.Path))
 	if !errors.Is(err, fs.ErrExist) || b.mirror != nil {
 		return err
 	}
 	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
-	err = b.Store.SetModes(b.asOwner(ctx), e)
+	err = b.Store.SetModes(ctx, e, b.terms(e.Path))
 	if err != nil && refusal != nil {
 		return errtext.New(refusal.Error(), err, refusal)
 	}
@@ -274,7 +272,7 @@ func (b *inbox) limitCopy(ctx context.Context, e filemq.Entry) error {
 	if !framing.IsPrivateFile(e.Modes) || !isCopy || b.rights.check(e.Path) != nil || b.isInstalled(ctx, r) {
 		return nil
 	}
-	return b.Store.SetModes(b.asOwner(ctx), e)
+	return b.Store.SetModes(ctx, e, b.terms(e.Path))
 }
 
 // setParentModes changes the modes of the directories of a file that is not the sender's, if the sender has
@@ -284,7 +282,7 @@ func (b *inbox) setParentModes(ctx context.Context, e filemq.Entry) error {
 	if dir.Modes == "" || !b.senders.IsDir(dir.Path) {
 		return nil
 	}
-	return b.Store.SetModes(b.asOwner(ctx), dir)
+	return b.Store.SetModes(ctx, dir, b.terms(e.Path))
 }
 
 // admitDir returns an error unless the sender may create an empty directory.
@@ -297,10 +295,6 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 		return fmt.Errorf("content: %q: %w", e.Path, filemq.ErrDeclined)
 	}
 	return b.rights.check(e.Path) // the rules may have changed during Ask
-}
-
-func (b *inbox) asOwner(ctx context.Context) context.Context {
-	return fileguard.WithSecrets(b.senders.asOwner(ctx, b.sender), b.owns) // The sender can open its copies again.
 }
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.

@@ -45,7 +45,7 @@ func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 			return err
 		}
 	}
-	release := func(dir string) { _ = b.Store.ReleaseDir(b.asOwner(ctx), dir) } // Clear sees whether it is gone.
+	release := func(dir string) { _ = b.Store.ReleaseDir(dir, b.rights.c.treeOwnerOf(b.sender)) } // Clear sees whether it is gone.
 	return b.rule().Clear(ctx, o, release, func(file string) error { return b.removeObstacle(ctx, file) })
 }
 
@@ -61,7 +61,7 @@ func (b *inbox) removeObstacle(ctx context.Context, file string) error {
 	if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
 		return err
 	}
-	if err := b.rule().Remove(ctx, b.Store, file); err != nil {
+	if err := b.rule().Remove(ctx, file); err != nil {
 		return err
 	}
 	// The receipt must be gone, or the file counts as delivered again.

@@ -2,10 +2,8 @@ package content
 
 import (
 	"cmp"
-	"context"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
@@ -59,15 +57,6 @@ func (s *senders) lastDelivery(name string) fileguard.Receipt {
 	defer s.mu.Unlock()
 	r.Sender = cmp.Or(s.others[name], r.Sender)
 	return r
-}
-
-// asOwner identifies a sender to the store. Without security, any peer could use its name, so all
-// senders share their directories.
-func (s *senders) asOwner(ctx context.Context, sender string) context.Context {
-	if !s.secure {
-		return ctx
-	}
-	return disk.WithOwnerMode(ctx, sender)
 }
 
 // setPresent sets the connected senders.

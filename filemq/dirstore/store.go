@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
 
@@ -85,8 +86,8 @@ func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 
 // Resume is like Create, for a caller that verifies the ranges that Have returns. It also resumes a
 // partial file of the same size if either SHA-256 is unknown, and Close keeps such a file.
-func (s *Store) Resume(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	return s.store.Resume(ctx, want)
+func (s *Store) Resume(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
+	return s.store.Resume(want, fileguard.Terms{})
 }
 
 // Partials implements filemq.Store.

@@ -21,7 +21,6 @@ import (
 type clientInbox struct {
 	*filestore.Store
 	rule fileguard.Rule
-	log  *slog.Logger
 }
 
 func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
@@ -45,7 +44,7 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 	}
 	receipts.Damage().Report(log, transfer.LostReceipts)
 	store.RestoreSpellings(receipts)
-	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, AwaitFlushed: store.AwaitFlushed}, log}
+	in := &clientInbox{store, fileguard.Rule{Receipts: receipts, Store: store}}
 	if err := in.inherit(inherited, lastRun); err != nil {
 		return nil, errors.Join(err, in.Close())
 	}
@@ -74,16 +73,12 @@ func (in *clientInbox) Close() error { return errors.Join(in.Store.Close(), in.r
 
 // Delete implements filemq.Store.
 func (in *clientInbox) Delete(ctx context.Context, name string, at time.Time) error {
-	return in.rule.Delete(ctx, in.Store, name, at, filemq.ErrDeclined)
+	return in.rule.Delete(ctx, name, at, filemq.ErrDeclined)
 }
 
 // Create implements filemq.Store.
-func (in *clientInbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	p, err := in.Store.Create(fileguard.WithRename(ctx, in.rule.Follow), want)
-	if err != nil {
-		return nil, err
-	}
-	return clientPartial{p, in}, nil
+func (in *clientInbox) Create(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
+	return in.CreateCopy(want, in.rule.Receipts, "")
 }
 
 // PreservesModes reports that the inbox uses modes only to keep private files private.
@@ -94,27 +89,5 @@ func (in *clientInbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	if !in.rule.Get(e.Path).Covers(e.SHA256) {
 		return nil
 	}
-	return in.Store.SetModes(ctx, e)
-}
-
-// A clientPartial is a file that gets a receipt.
-type clientPartial struct {
-	filemq.Partial
-	to *clientInbox
-}
-
-// Commit implements filemq.Partial.
-func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	rule := p.to.rule
-	got, err := rule.Commit(ctx, p.Partial, is, fileguard.Receipt{}, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
-		if err := rule.CheckSideFile(ctx, is.Path, next); err != nil || isFree {
-			return filemq.SHA256{}, err
-		}
-		return rule.MakeRoom(ctx, is.Path, next, p.to.log)
-	})
-	if errors.Is(err, fileguard.ErrIdentical) {
-		p.to.Store.DropPart(is.Path)
-		return is, nil
-	}
-	return got, err
+	return in.Store.SetModes(ctx, e, fileguard.Terms{})
 }

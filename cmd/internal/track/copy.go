@@ -23,7 +23,6 @@ import (
 type trackedCopy struct {
 	store    *filestore.Store
 	receipts *fileguard.Receipts
-	log      *slog.Logger
 	dir      string
 	events   *transfer.Queue
 	tree     *filestore.Tree // of the present round
@@ -45,7 +44,7 @@ func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCop
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
-	c := &trackedCopy{store: store, receipts: receipts, log: log, dir: t.Dest, events: events}
+	c := &trackedCopy{store: store, receipts: receipts, dir: t.Dest, events: events}
 	store.RestoreSpellings(receipts)
 	limitGarbage(store.Status().Files)
 	receipts.Damage().Report(log, transfer.LostReceipts)
@@ -95,7 +94,7 @@ func (*trackedCopy) Abandon(context.Context, func(string, filemq.SHA256) bool) {
 func (*trackedCopy) Change(_ context.Context, _ string, change func() error) error { return change() }
 
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
-	return c.receipts.SetModes(ctx, e, c.store.SetModes)
+	return c.store.SetModes(ctx, e, fileguard.Terms{Receipts: c.receipts})
 }
 
 var eventKinds = map[filemq.EventKind]content.Kind{
@@ -111,38 +110,11 @@ func (c *trackedCopy) Notify(ev filemq.Event) {
 }
 
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
-	p, err := c.store.Create(ctx, want)
+	p, err := c.store.CreateCopy(want, c.receipts, c.tree.Mark(want.Path))
 	if errors.Is(err, fs.ErrExist) && c.isLink(want.Path) && !c.tree.Policy.HasTimes { // Without --archive, the store replaces no link.
 		if err = c.tree.Remove(ctx, tree.Removal{Local: &tree.Local{Name: want.Path}, Action: tree.Delete}); err == nil {
-			p, err = c.store.Create(ctx, want)
+			p, err = c.store.CreateCopy(want, c.receipts, c.tree.Mark(want.Path))
 		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	return trackedPartial{p, c}, nil
-}
-
-// A trackedPartial is a file that is being written to a trackedCopy.
-type trackedPartial struct {
-	filemq.Partial
-	to *trackedCopy
-}
-
-// Commit implements filemq.Partial. It renames a file that the user has created or modified since the plan was made.
-func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	c := p.to
-	rule := fileguard.Rule{Receipts: c.receipts, AwaitFlushed: c.store.AwaitFlushed}
-	got, err := c.receipts.Commit(ctx, p.Partial, is, fileguard.Receipt{Mirror: c.tree.Mark(is.Path)}, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
-		if isFree {
-			return filemq.SHA256{}, nil
-		}
-		return rule.MakeRoom(ctx, is.Path, next, c.log)
-	})
-	if errors.Is(err, fileguard.ErrIdentical) {
-		c.store.DropPart(is.Path)
-		return is, nil
-	}
-	return got, err
+	return p, err
 }

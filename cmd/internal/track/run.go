@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
@@ -171,7 +172,7 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	defer r.startClock()
 	wasCopied := func(name string) bool { return r.copied != nil && r.copied.Listing.Get(name) != nil }
 	t := &filestore.Tree{
-		Store: r.dst.store, Receipts: r.dst.receipts, Keeper: r.dst, DirOwner: disk.OwnerMode(ctx), Tag: r.src.tag, Disks: snapshot.Disks,
+		Store: r.dst.store, Receipts: r.dst.receipts, Keeper: r.dst, DirOwner: fileguard.AnyOwner, Tag: r.src.tag, Disks: snapshot.Disks,
 		Policy:    tree.Policy{Exact: r.Exact, InTheWay: tree.Rename, HasTimes: r.Archive, HasGroups: disk.HasModes, Growth: tree.Anything},
 		IsSenders: true, WasSeen: r.src.wasSeen,
 	}

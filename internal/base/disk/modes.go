@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"context"
 	"io/fs"
 	"path"
 	"runtime"
@@ -70,20 +69,4 @@ func ParseModes(modes string) []Access {
 		all[len(all)-1-i] = access
 	}
 	return all
-}
-
-type ownerKey struct{}
-
-// WithOwnerMode returns a context with which a store changes directories on behalf of owner. Only the
-// owner for which a directory was created can make it more accessible.
-func WithOwnerMode(ctx context.Context, owner string) context.Context {
-	return context.WithValue(ctx, ownerKey{}, owner)
-}
-
-// OwnerMode returns the owner that WithOwnerMode has set, or else a name that all such callers share.
-func OwnerMode(ctx context.Context) string {
-	if owner, ok := ctx.Value(ownerKey{}).(string); ok {
-		return owner
-	}
-	return "any"
 }

@@ -1,5 +1,5 @@
 // Package fileguard lets a sender replace or delete only the files that it can be shown to have delivered.
-// Receipts record the deliveries, a Rule decides, and a Guard can veto a dirstore.Store operation just before
+// Receipts record the deliveries, a Rule decides, and a Guard can veto an operation of a store just before
 // it takes effect. Files are compared by content, because an edit can preserve the size and the modification time.
 package fileguard
 
@@ -26,58 +26,36 @@ import (
 // meanwhile, the store leaves it alone and returns an error.
 type Guard func(next engine.SHA256, isFree bool) error
 
-// The keys of context values.
-type (
-	key           struct{}
-	receiptsKey   struct{}
-	permissionKey struct{}
-	secretsKey    struct{}
-)
+// AnyOwner is the owner of the directories that are created for a sender without a key.
+const AnyOwner = "any"
 
-// With returns a context with which Commit and Delete of a store call guard first.
-func With(ctx context.Context, guard Guard) context.Context {
-	return context.WithValue(ctx, key{}, guard)
+// Terms say for whom, and on which conditions, a store changes a name. The zero value imposes none.
+type Terms struct {
+	// Owner is for whom directories are created, or "" for AnyOwner. Only their owner can make them more accessible.
+	Owner string
+	// Guard is called before a file is committed or deleted.
+	Guard Guard
+	// Receipts are those to which Guard writes. The store flushes them before the file gets its name, so that a power
+	// cut leaves no file without a receipt. One flush can serve many files.
+	Receipts *Receipts
+	// Permit is called after all flushes, immediately before an entry gets its name. It must not block.
+	Permit func() error
+	// MayBeSecret selects the files that the store closes before their directory opens, unless they have been announced
+	// as part of the open directory. It must not block.
+	MayBeSecret func(name string) bool
+	// BeforeRename can veto a rename that makes room for a file whose name has changed only in case.
+	BeforeRename func(Rename) error
 }
 
-// From returns the Guard of a context, or nil.
-func From(ctx context.Context) Guard {
-	guard, _ := ctx.Value(key{}).(Guard)
-	return guard
-}
+// DirOwner returns Owner, or its default.
+func (t *Terms) DirOwner() string { return cmp.Or(t.Owner, AnyOwner) }
 
-// ReceiptsFrom returns the Receipts to which the Guard of a context writes, or nil. The store must flush
-// them after it has called the Guard, and before the file gets its name, so that a power cut leaves no
-// file without a receipt. One flush can serve many files.
-func ReceiptsFrom(ctx context.Context) *Receipts {
-	receipts, _ := ctx.Value(receiptsKey{}).(*Receipts)
-	return receipts
-}
-
-// WithPermission returns a context with which Commit of a store calls check after all flushes,
-// immediately before the file gets its name. The store holds a lock, so check must not block.
-func WithPermission(ctx context.Context, check func() error) context.Context {
-	return context.WithValue(ctx, permissionKey{}, check)
-}
-
-// CheckPermission calls the function of WithPermission, if the context has one.
-func CheckPermission(ctx context.Context) error {
-	if check, ok := ctx.Value(permissionKey{}).(func() error); ok {
-		return check()
+// CheckPermission calls Permit, if that is set.
+func (t *Terms) CheckPermission() error {
+	if t.Permit == nil {
+		return nil
 	}
-	return nil
-}
-
-// WithSecrets returns a context with which a store closes files before their directory opens: those for which mayBeSecret
-// is true, unless they have been announced as part of the open directory. The store holds a lock, so mayBeSecret must
-// not block. It may be nil.
-func WithSecrets(ctx context.Context, mayBeSecret func(name string) bool) context.Context {
-	return context.WithValue(ctx, secretsKey{}, mayBeSecret)
-}
-
-// SecretsFrom returns the function of WithSecrets, or nil.
-func SecretsFrom(ctx context.Context) func(name string) bool {
-	mayBeSecret, _ := ctx.Value(secretsKey{}).(func(string) bool)
-	return mayBeSecret
+	return t.Permit()
 }
 
 // A Digester returns the digest of a regular file or a symbolic link in the directory.
@@ -124,16 +102,17 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, 
 
 // A Partial is a file that has arrived completely, but does not have its name yet.
 type Partial interface {
-	Commit(ctx context.Context, is engine.Entry) (engine.Entry, error)
+	CommitWith(ctx context.Context, is engine.Entry, terms Terms) (engine.Entry, error)
 }
 
-// Commit commits a file that has arrived from a sender, and stores a receipt for it with the Sender, Origin and Mirror
-// of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
-func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, from Receipt,
+// Commit commits a file that has arrived from a sender, and adds a receipt to t.Receipts with the Sender, Origin and
+// Mirror of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
+func (t Terms) Commit(ctx context.Context, p Partial, is engine.Entry, from Receipt,
 	check func(next engine.SHA256, isFree bool) (present engine.SHA256, err error),
 ) (engine.Entry, error) {
+	s := t.Receipts
 	var c *commit // remains nil if check rejects the file
-	guard := func(next engine.SHA256, isFree bool) error {
+	t.Guard = func(next engine.SHA256, isFree bool) error {
 		present, err := check(next, isFree)
 		if err != nil {
 			return err
@@ -145,8 +124,7 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, from 
 		c.during.WasLinked = present == next && s.Get(is.Path).WasLinked // The store keeps that file.
 		return s.begin(c)
 	}
-	ctx = context.WithValue(ctx, receiptsKey{}, s)
-	got, err := p.Commit(With(ctx, guard), is)
+	got, err := p.CommitWith(ctx, is, t)
 	isStored := err == nil || got.Path != ""
 	if c == nil {
 		return got, err
@@ -172,7 +150,7 @@ type commit struct {
 	during Receipt // covers both the old and the new content
 }
 
-// begin stores c.during. The store flushes it: see ReceiptsFrom.
+// begin stores c.during. The store flushes it: see Terms.Receipts.
 func (s *Receipts) begin(c *commit) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

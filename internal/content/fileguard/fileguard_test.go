@@ -60,8 +60,8 @@ type fakePartial struct {
 	commit func() (filemq.Entry, error)
 }
 
-func (p fakePartial) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, error) {
-	if err := From(ctx)(digestOf("new"), false); err != nil {
+func (p fakePartial) CommitWith(_ context.Context, _ filemq.Entry, terms Terms) (filemq.Entry, error) {
+	if err := terms.Guard(digestOf("new"), false); err != nil {
 		return filemq.Entry{}, err
 	}
 	return p.commit()
@@ -91,16 +91,13 @@ func TestCommitKeepsTheReceiptValidAtEveryStep(t *testing.T) {
 			during = s.Get("file")
 			return c.stored, c.failure
 		}}
-		got, err := s.Commit(t.Context(), p, is, Receipt{Sender: "bob"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return c.present, c.refusal })
+		got, err := Terms{Receipts: s}.Commit(t.Context(), p, is, Receipt{Sender: "bob"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return c.present, c.refusal })
 		if got.Path != c.stored.Path || errors.Is(err, errTest) != (c.refusal != nil || c.failure != nil) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}
 		if during != c.during || s.Get("file") != c.want || len(s.All()) != 1 {
 			t.Errorf("%s: the receipt was %v during the commit, and now there are %v", name, during, s.All())
 		}
-	}
-	if From(t.Context()) != nil {
-		t.Error("a plain context has a guard")
 	}
 }
 

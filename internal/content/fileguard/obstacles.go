@@ -115,17 +115,17 @@ func (r Rule) usedDirs(o Obstacles) map[string]bool {
 }
 
 // Remove deletes one of Obstacles.Files, and its receipt.
-func (r Rule) Remove(ctx context.Context, store Deleter, name string) error {
-	if err := r.Discard(ctx, store, name); err != nil {
+func (r Rule) Remove(ctx context.Context, name string) error {
+	if err := r.Discard(ctx, name); err != nil {
 		return err
 	}
 	return r.Put(Receipt{Name: name})
 }
 
 // Discard deletes a file of the sender, and keeps its receipt.
-func (r Rule) Discard(ctx context.Context, store Deleter, name string) error {
+func (r Rule) Discard(ctx context.Context, name string) error {
 	guard := r.deletionGuard(ctx, name)
-	err := store.Delete(With(ctx, guard), name, time.Now())
+	err := r.Store.DeleteWith(name, time.Now(), Terms{Guard: guard})
 	if err == nil && !r.Missing(name) { // After a crash, the store may not have found the file yet.
 		if err = guard(engine.SHA256{}, false); err == nil {
 			err = r.root.Remove(filepath.FromSlash(name))

@@ -12,8 +12,8 @@ import (
 // A slowPartial calls its Guard, and then a function that stands for the time that the flushes take.
 type slowPartial func() error
 
-func (meanwhile slowPartial) Commit(ctx context.Context, is engine.Entry) (engine.Entry, error) {
-	if err := From(ctx)(is.SHA256, false); err != nil {
+func (meanwhile slowPartial) CommitWith(_ context.Context, is engine.Entry, terms Terms) (engine.Entry, error) {
+	if err := terms.Guard(is.SHA256, false); err != nil {
 		return engine.Entry{}, err
 	}
 	if err := meanwhile(); err != nil {
@@ -24,7 +24,7 @@ func (meanwhile slowPartial) Commit(ctx context.Context, is engine.Entry) (engin
 
 func commitVersion(ctx context.Context, s *Receipts, version byte, meanwhile slowPartial) error {
 	is := engine.Entry{Path: "file", SHA256: engine.SHA256{version}}
-	_, err := s.Commit(ctx, meanwhile, is, Receipt{Sender: "ann"}, func(engine.SHA256, bool) (engine.SHA256, error) { return engine.SHA256{}, nil })
+	_, err := Terms{Receipts: s}.Commit(ctx, meanwhile, is, Receipt{Sender: "ann"}, func(engine.SHA256, bool) (engine.SHA256, error) { return engine.SHA256{}, nil })
 	return err
 }
 

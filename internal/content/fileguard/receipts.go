@@ -1,13 +1,11 @@
 package fileguard
 
 import (
-	"context"
 	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"os"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
@@ -158,15 +156,22 @@ func (s *Receipts) HasHardLinks(name string) bool {
 	return err == nil && disk.HasHardLinks(info)
 }
 
-// SetModes calls set, which is filestore.Store.SetModes. An adopted file keeps its time for as long as it has other names,
-// which may be the user's. A new mode separates it from those.
-func (s *Receipts) SetModes(ctx context.Context, e engine.Entry, set func(context.Context, engine.Entry) error) error {
-	if s.Get(e.Path).WasLinked && s.HasHardLinks(e.Path) {
-		modes := e
-		modes.ModTime = time.Time{}
-		if err := set(ctx, modes); err != nil || s.HasHardLinks(e.Path) {
-			return err
-		}
+// Follow copies the receipts of renamed files to their new names. The old names keep theirs,
+// because the rename may fail, and the sender may still delete them.
+func (s *Receipts) Follow(rename Rename) error {
+	var copies []Receipt
+	for from, to := range rename.Files {
+		r := s.Get(from)
+		r.Name = to
+		copies = append(copies, r)
 	}
-	return set(ctx, e)
+	return s.Put(copies...)
+}
+
+// Rename describes a rename that changes only the case of a name.
+type Rename struct {
+	// Cause is the old name of the incoming file.
+	Cause string
+	// Files maps old names to new ones. It has several entries if a directory is renamed.
+	Files map[string]string
 }

@@ -29,8 +29,7 @@ var (
 // The caller checks that the sender may publish the names.
 type Rule struct {
 	*Receipts
-	// AwaitFlushed is filestore.Store.AwaitFlushed of the directory's store.
-	AwaitFlushed func(names ...string) error
+	Store Store
 	// Sender and Origin are those of new receipts. They are empty in a directory with a single source.
 	Sender, Origin string
 	// TakesOver gives the sender each identical file that it could replace.
@@ -39,6 +38,14 @@ type Rule struct {
 	Owns func(name string) bool
 	// Overwrite lets the sender replace and delete its files even if they were modified.
 	Overwrite bool
+	// Permit, if not nil, returns an error if the sender has lost the permission to delete a name.
+	Permit func(name string) error
+}
+
+// A Store is the filestore.Store of a directory.
+type Store interface {
+	AwaitFlushed(names ...string) error
+	DeleteWith(name string, at time.Time, terms Terms) error
 }
 
 func (r Rule) owns(name string) bool {
@@ -94,7 +101,7 @@ func (r Rule) Confirm(ctx context.Context, name string, want engine.SHA256, dige
 	if present, _ := r.digestOf(ctx, name, digest); present != want || want.IsZero() {
 		return false, nil
 	}
-	err := r.AwaitFlushed(name)
+	err := r.Store.AwaitFlushed(name)
 	if next := r.keptReceipt(old, want); err == nil && next != old {
 		err = r.Swap(old, next)
 	}
@@ -136,20 +143,15 @@ func (s *Receipts) Swap(old, next Receipt) error {
 	return notSaved(s.log.Put(next))
 }
 
-// A Deleter is a store that calls the Guard of its context before it deletes a file.
-type Deleter interface {
-	Delete(ctx context.Context, name string, at time.Time) error
-}
-
 // Delete deletes a file of the sender, and its receipt. If the file must stay, the error also matches
 // declined, with which a store says that the deletion should not be retried. In an inbox, a modified
 // file then belongs to the local user. A mirror keeps its receipt, and reports it again in each run.
-func (r Rule) Delete(ctx context.Context, store Deleter, name string, at time.Time, declined error) error {
+func (r Rule) Delete(ctx context.Context, name string, at time.Time, declined error) error {
 	isOwn := r.owns(name)
 	if !isOwn && r.IsDir(name) {
 		return nil // the file has already given way to a directory
 	}
-	err := store.Delete(With(ctx, r.deletionGuard(ctx, name)), name, at)
+	err := r.Store.DeleteWith(name, at, Terms{Guard: r.deletionGuard(ctx, name)})
 	switch {
 	case errors.Is(err, ErrForeign):
 		return errtext.New("the file did not come from this sender, so it stays", ErrForeign, declined)
@@ -168,6 +170,9 @@ func (r Rule) Delete(ctx context.Context, store Deleter, name string, at time.Ti
 func (r Rule) deletionGuard(ctx context.Context, name string) Guard {
 	return func(next engine.SHA256, _ bool) error {
 		_, err := r.Check(ctx, name, next, r.ReadDigest)
-		return cmp.Or(CheckPermission(ctx), err)
+		if r.Permit == nil {
+			return err
+		}
+		return cmp.Or(r.Permit(name), err)
 	}
 }

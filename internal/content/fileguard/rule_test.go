@@ -1,7 +1,6 @@
 package fileguard_test
 
 import (
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -20,10 +19,15 @@ import (
 func sum(text string) filemq.SHA256 { return sha256.Sum256([]byte(text)) }
 
 // plainStore deletes files as a store does.
-type plainStore struct{ dir string }
+type plainStore struct {
+	dir      string
+	flushErr error
+}
 
-func (s plainStore) Delete(ctx context.Context, name string, _ time.Time) error {
-	if err := fileguard.From(ctx)(filemq.SHA256{}, false); err != nil {
+func (s plainStore) AwaitFlushed(...string) error { return s.flushErr }
+
+func (s plainStore) DeleteWith(name string, _ time.Time, terms fileguard.Terms) error {
+	if err := terms.Guard(filemq.SHA256{}, false); err != nil {
 		return err
 	}
 	return os.RemoveAll(filepath.Join(s.dir, name))
@@ -49,7 +53,7 @@ func arrange(t *testing.T, r fileguard.Rule, entries ...entry) (fileguard.Rule, 
 	dir := t.TempDir()
 	r.Receipts = check.Must(fileguard.Open(dir, ".receipts", nil))
 	t.Cleanup(func() { _ = r.Close() })
-	r.AwaitFlushed = func(...string) error { return nil }
+	r.Store = plainStore{dir: dir}
 	if r.Sender != "" {
 		r.Owns = func(name string) bool { return r.Get(name).Sender == "me" }
 	}
@@ -67,7 +71,7 @@ func arrange(t *testing.T, r fileguard.Rule, entries ...entry) (fileguard.Rule, 
 			check.NoError(t, r.Put(receipt))
 		}
 	}
-	return r, plainStore{dir}
+	return r, plainStore{dir: dir}
 }
 
 func TestTheRuleForFiles(t *testing.T) {
@@ -91,11 +95,11 @@ func TestTheRuleForFiles(t *testing.T) {
 				if c.isOverridden && r.Overwrite {
 					want = nil
 				}
-				r, store := arrange(t, r, c.entry)
+				r, _ := arrange(t, r, c.entry)
 				if _, err := r.Check(t.Context(), "f", sum("new"), r.ReadDigest); !errors.Is(err, want) {
 					t.Errorf("replacing: %v, want %v", err, want)
 				}
-				err := r.Delete(t.Context(), store, "f", time.Now(), filemq.ErrDeclined)
+				err := r.Delete(t.Context(), "f", time.Now(), filemq.ErrDeclined)
 				if !errors.Is(err, want) || errors.Is(err, filemq.ErrDeclined) != (want != nil) {
 					t.Errorf("deleting: %v, want %v", err, want)
 				}
@@ -135,7 +139,7 @@ func TestAConfirmedFileKeepsItsOwner(t *testing.T) {
 
 func TestAFileThatCannotBeFlushedIsNotConfirmed(t *testing.T) {
 	r, _ := arrange(t, setups["receive"], entry{"f", "v1", "", ""})
-	r.AwaitFlushed = func(...string) error { return os.ErrInvalid }
+	r.Store = plainStore{flushErr: os.ErrInvalid}
 	if isThere, err := r.Confirm(t.Context(), "f", sum("v1"), r.ReadDigest); isThere || !errors.Is(err, os.ErrInvalid) {
 		t.Errorf("got %t, %v", isThere, err)
 	}
@@ -177,7 +181,7 @@ func TestTheRuleForChangesOfKind(t *testing.T) {
 				}
 				o, err := r.Obstacles(strings.CutSuffix(c.name, "/"))
 				if err == nil {
-					err = r.Clear(t.Context(), o, release, func(file string) error { return r.Remove(t.Context(), store, file) })
+					err = r.Clear(t.Context(), o, release, func(file string) error { return r.Remove(t.Context(), file) })
 				}
 				if !errors.Is(err, want) {
 					t.Errorf("got %v, want %v", err, want)

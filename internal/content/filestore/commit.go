@@ -22,19 +22,19 @@ const maxGroupedSize = 64 << 10
 
 // commitFile gives a complete file its final name, and returns once it would survive a power cut. It
 // sets entry.ModTime to the file's time. isStored means that the file has its name, even after an error.
-func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) (isStored bool, err error) {
+func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry, terms *fileguard.Terms) (isStored bool, err error) {
 	if t := entry.ModTime; !t.IsZero() {
 		if err := s.setModTime(p, t); err != nil && isUsual(t) { // Otherwise, checkTime reports it.
 			return false, err
 		}
 	}
-	c := &pendingCommit{ctx: ctx, part: p, entry: entry, isFlushed: entry.Size > maxGroupedSize}
+	c := &pendingCommit{ctx: ctx, terms: *terms, part: p, entry: entry, isFlushed: entry.Size > maxGroupedSize}
 	if !c.isFlushed {
 		startWriteback(p.file) // the first flush of the group then covers most of the others' metadata
 	} else if err := disk.Flush(p.file); err != nil {
 		return false, err
 	}
-	c.wasSeen, err = s.askGuard(ctx, entry.Path, entry.SHA256)
+	c.wasSeen, err = s.askGuard(terms.Guard, entry.Path, entry.SHA256)
 	if err != nil {
 		return false, err
 	}
@@ -51,7 +51,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 // renameFile gives a flushed file its name, and adds it to the index. The caller must hold names.
 func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	p, name := c.part, c.entry.Path
-	if err := fileguard.CheckPermission(c.ctx); err != nil {
+	if err := c.terms.CheckPermission(); err != nil {
 		return err
 	}
 	old, err := s.lookUp(name)
@@ -61,7 +61,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if old != nil && !c.wasSeen(stampOf(old)) { // The partial file must not get its owner and mode.
 		return filemq.ErrChanged
 	}
-	dir, err := s.openDirOf(c.ctx, g, name, p.modes)
+	dir, err := s.openDirOf(&c.terms, g, name, p.modes)
 	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
 		s.caseExact[parent] = true
 	}

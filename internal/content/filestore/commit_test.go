@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // Small files are flushed by their group, and large ones before they join it.
@@ -24,7 +25,7 @@ func TestAFileOfAnySizeIsFlushedBeforeItGetsItsName(t *testing.T) {
 		if err := p.file.Close(); err != nil { // so that flushing it fails
 			t.Fatal(err)
 		}
-		if _, err := s.commitFile(t.Context(), p, &entry); !errors.Is(err, fs.ErrClosed) {
+		if _, err := s.commitFile(t.Context(), p, &entry, &fileguard.Terms{}); !errors.Is(err, fs.ErrClosed) {
 			t.Errorf("%d bytes: got %v, want the error of the flush", size, err)
 		}
 		if _, err := os.Lstat(filepath.Join(s.cfg.Dir, "file")); err == nil {

@@ -2,11 +2,8 @@ package filestore
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
-
-	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // An ownedDir is a record in the file ownedDirsName.
@@ -102,14 +99,14 @@ func (s *Store) ClaimTree(dir, owner string) error {
 	return wrap(dir, s.ownedDirs.Put(ownedDir{Name: cmp.Or(r.Name, dir), Sender: r.Sender, Tree: owner, ID: s.dirID(dir)}))
 }
 
-// HandOverDir makes an existing directory count as created for the owner. If it is shared with the files of others, it gains no
+// HandOverDir makes an existing directory count as created for owner. If it is shared with the files of others, it gains no
 // permissions.
-func (s *Store) HandOverDir(ctx context.Context, dir string, isShared bool) error {
+func (s *Store) HandOverDir(dir, owner string, isShared bool) error {
 	s.names.Lock()
 	defer s.names.Unlock()
 	r := s.recordOf(dir)
 	r.Name = cmp.Or(r.Name, dir)
-	r.Sender = disk.OwnerMode(ctx)
+	r.Sender = owner
 	if isShared {
 		r.Sender = sharedMark + r.Sender
 	}
@@ -117,10 +114,9 @@ func (s *Store) HandOverDir(ctx context.Context, dir string, isShared bool) erro
 }
 
 // HandOverTree is HandOverDir for a shared top directory, and also sets its TreeOwner and its Limit.
-func (s *Store) HandOverTree(ctx context.Context, dir string, isGroupWritable bool) error {
+func (s *Store) HandOverTree(dir, owner string, isGroupWritable bool) error {
 	s.names.Lock()
 	defer s.names.Unlock()
-	owner := disk.OwnerMode(ctx)
 	return wrap(dir, s.ownedDirs.Put(ownedDir{
 		Name: cmp.Or(s.recordOf(dir).Name, dir), Sender: sharedMark + owner, Tree: owner, ID: s.dirID(dir),
 		IsAdopted: true, IsGroupWritable: isGroupWritable,
@@ -134,8 +130,8 @@ func (s *Store) isReplacedTop(dir string) bool {
 	return isTop && r.Tree != "" && s.TreeOwner(dir) != r.Sender
 }
 
-// OwnsDir reports whether a directory counts as created for the owner, and whether it is also not shared.
-func (s *Store) OwnsDir(ctx context.Context, dir string) (isOwn, isExclusive bool) {
+// OwnsDir reports whether a directory counts as created for owner, and whether it is also not shared.
+func (s *Store) OwnsDir(dir, owner string) (isOwn, isExclusive bool) {
 	r := s.recordOf(s.claimedName(dir))
-	return r.owner() == disk.OwnerMode(ctx), r.Sender == disk.OwnerMode(ctx)
+	return r.owner() == owner, r.Sender == owner
 }

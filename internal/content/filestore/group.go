@@ -27,6 +27,7 @@ const maxFlushes = 8
 // for the flush of its directories.
 type pendingCommit struct {
 	ctx       context.Context // nil without a part
+	terms     fileguard.Terms
 	part      *partial
 	entry     *filemq.Entry
 	wasSeen   func(stamp) bool // see askGuard
@@ -135,7 +136,7 @@ func (g *group) flushContent() {
 	var flushed sync.WaitGroup
 	flushed.Go(func() {
 		for _, c := range g.files {
-			receipts := c.receipts()
+			receipts := c.terms.Receipts
 			if _, isFlushed := results[receipts]; !isFlushed {
 				results[receipts] = receipts.Flush()
 			}
@@ -149,16 +150,8 @@ func (g *group) flushContent() {
 	err := g.batch.Finish()
 	flushed.Wait()
 	for _, c := range g.files {
-		c.err = cmp.Or(c.err, err, results[c.receipts()])
+		c.err = cmp.Or(c.err, err, results[c.terms.Receipts])
 	}
-}
-
-// receipts returns the Receipts that must be flushed before the file gets its name, or nil.
-func (c *pendingCommit) receipts() *fileguard.Receipts {
-	if c.part == nil {
-		return nil
-	}
-	return fileguard.ReceiptsFrom(c.ctx)
 }
 
 // renameFiles gives the files of a group their names, except those that have failed.
@@ -202,7 +195,7 @@ func (g *group) nearestDir(files directory, name string) *groupDir {
 
 // openDirOf creates and opens the directory of a file, unless the group has it open. modes are the file's
 // filemq.Entry.Modes.
-func (s *Store) openDirOf(ctx context.Context, g *group, name, modes string) (dir *groupDir, err error) {
+func (s *Store) openDirOf(terms *fileguard.Terms, g *group, name, modes string) (dir *groupDir, err error) {
 	dir = g.dir(path.Dir(name))
 	if dir.file != nil {
 		if s.hasItsName(dir) {
@@ -213,7 +206,7 @@ func (s *Store) openDirOf(ctx context.Context, g *group, name, modes string) (di
 	}
 	dir.file = s.files.finder.Open(dir.name+"/.", os.O_RDONLY) // fails unless it is a directory
 	if dir.file == nil {
-		if err := s.makeDirs(ctx, name, disk.ParseModes(modes)); err != nil {
+		if err := s.makeDirs(terms, name, disk.ParseModes(modes)); err != nil {
 			return nil, err
 		}
 		dir.file = s.files.openForRenames(dir.name)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 func TestAFileIsNotConfirmedUnlessItsDirectoriesAreFlushed(t *testing.T) {
@@ -20,7 +22,7 @@ func TestAFileIsNotConfirmedUnlessItsDirectoriesAreFlushed(t *testing.T) {
 	names := []string{"file", "new/sub/file"}
 	g := newTestGroup(t, s)
 	for _, name := range names {
-		g.add(t.Context(), name, nil)
+		g.add(name, fileguard.Terms{})
 	}
 	s.commits.next.dir(".").file = top
 	s.commits.flushing.Unlock()

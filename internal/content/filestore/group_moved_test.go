@@ -21,8 +21,8 @@ func TestAGroupDoesNotFollowItsOpenDirectory(t *testing.T) {
 			dir := filepath.Join(s.cfg.Dir, "dir")
 			outside := filepath.Join(t.TempDir(), "dir")
 			g := newTestGroup(t, s)
-			g.add(t.Context(), "dir/first", nil)
-			g.add(fileguard.WithPermission(t.Context(), func() error { return apply(dir, outside) }), "dir/second", nil)
+			g.add("dir/first", fileguard.Terms{})
+			g.add("dir/second", fileguard.Terms{Permit: func() error { return apply(dir, outside) }})
 			delete(g.parts, "dir/first") // it leaves with its directory
 			g.commit(nil)
 			if _, err := os.Lstat(filepath.Join(outside, "second")); err == nil {

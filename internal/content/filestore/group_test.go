@@ -1,7 +1,6 @@
 package filestore
 
 import (
-	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -31,10 +30,11 @@ func newTestGroup(t *testing.T, s *Store) *testGroup {
 	return &testGroup{t: t, s: s, parts: map[string]*partial{}}
 }
 
-// add returns when the file has joined the group. receipts may be nil.
-func (g *testGroup) add(ctx context.Context, name string, receipts *fileguard.Receipts) {
+// add returns when the file has joined the group.
+func (g *testGroup) add(name string, terms fileguard.Terms) {
+	ctx := g.t.Context()
 	is := announced(name, []byte(name))
-	p, err := g.s.Create(ctx, is)
+	p, err := g.s.CreateWith(is, terms)
 	if err == nil {
 		_, err = p.WriteAt([]byte(name), 0)
 	}
@@ -43,10 +43,10 @@ func (g *testGroup) add(ctx context.Context, name string, receipts *fileguard.Re
 	}
 	g.parts[name] = p.(*partial)
 	g.commits.Go(func() {
-		if receipts == nil {
-			_, err = p.Commit(ctx, is)
+		if terms.Receipts == nil {
+			_, err = p.CommitWith(ctx, is, terms)
 		} else {
-			_, err = receipts.Commit(ctx, p, is, fileguard.Receipt{Sender: "ann"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return filemq.SHA256{}, nil })
+			_, err = terms.Commit(ctx, p, is, fileguard.Receipt{Sender: "ann"}, func(filemq.SHA256, bool) (filemq.SHA256, error) { return filemq.SHA256{}, nil })
 		}
 		g.results.Store(name, err)
 	})
@@ -92,10 +92,10 @@ func TestABadFileFailsAloneInItsGroup(t *testing.T) {
 	}
 	errDenied := errors.New("denied")
 	g := newTestGroup(t, s)
-	g.add(fileguard.WithPermission(t.Context(), func() error { return errDenied }), "dir/denied", nil)
-	g.add(t.Context(), "dir/no-receipt", receipts)
+	g.add("dir/denied", fileguard.Terms{Permit: func() error { return errDenied }})
+	g.add("dir/no-receipt", fileguard.Terms{Receipts: receipts})
 	for _, name := range []string{"dir/first", "dir/unflushed", "dir/first/below", "dir/sub/file", "dir/sub", "dir/last"} {
-		g.add(t.Context(), name, nil)
+		g.add(name, fileguard.Terms{})
 	}
 	// Closed files cannot be flushed.
 	if err := errors.Join(receipts.Close(), g.parts["dir/unflushed"].file.Close()); err != nil {
@@ -122,7 +122,7 @@ func TestAGroupNoticesChangedDirectories(t *testing.T) {
 	}
 	g := newTestGroup(t, s)
 	for _, dir := range dirs {
-		g.add(t.Context(), dir+"/new", nil)
+		g.add(dir+"/new", fileguard.Terms{})
 	}
 	err := errors.Join(os.Rename(at("renamed"), filepath.Join(outside, "renamed")), os.RemoveAll(at("removed")),
 		os.RemoveAll(at("linked")), os.Rename(at("link"), at("linked")))
@@ -166,7 +166,7 @@ func TestAFailedDirectoryFlushFailsTheFilesThatDependOnIt(t *testing.T) {
 func TestAFileIsListedOnlyOnceItsDirectoryIsFlushed(t *testing.T) {
 	s := open(t, scanOnceConfig(t.TempDir()))
 	g := newTestGroup(t, s)
-	g.add(t.Context(), "first", nil)
+	g.add("first", fileguard.Terms{})
 	var listing sync.WaitGroup
 	var hasReturned atomic.Bool
 	afterFirstRename := func() error {
@@ -184,7 +184,7 @@ func TestAFileIsListedOnlyOnceItsDirectoryIsFlushed(t *testing.T) {
 		}
 		return nil
 	}
-	g.add(fileguard.WithPermission(t.Context(), afterFirstRename), "second", nil)
+	g.add("second", fileguard.Terms{Permit: afterFirstRename})
 	g.commit(nil)
 	listing.Wait()
 }

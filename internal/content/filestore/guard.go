@@ -1,7 +1,6 @@
 package filestore
 
 import (
-	"context"
 	"errors"
 	"io/fs"
 	"time"
@@ -52,10 +51,9 @@ func (s *Store) MarkDeleted(name string, at time.Time) error {
 	return nil
 }
 
-// askGuard asks the guard in ctx, if any, whether a file may be replaced or deleted. wasSeen reports
+// askGuard asks a guard, which may be nil, whether a file may be replaced or deleted. wasSeen reports
 // whether a stamp is that of the file that the guard saw. Its caller must hold names.
-func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (wasSeen func(stamp) bool, err error) {
-	guard := fileguard.From(ctx)
+func (s *Store) askGuard(guard fileguard.Guard, name string, next filemq.SHA256) (wasSeen func(stamp) bool, err error) {
 	if guard == nil {
 		return func(stamp) bool { return true }, nil
 	}

@@ -1,7 +1,6 @@
 package filestore
 
 import (
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -21,21 +20,21 @@ func TestFileModifiedDuringTheGuardIsKept(t *testing.T) {
 	}
 	defer s.Close()
 	text := "mine"
-	guarded := fileguard.With(t.Context(), func(filemq.SHA256, bool) error {
+	guarded := fileguard.Terms{Guard: func(filemq.SHA256, bool) error {
 		text += "!"
 		return os.WriteFile(filepath.Join(dir, "plan"), []byte(text), 0o600)
-	})
-	commit := func(ctx context.Context) error {
-		p, err := s.Create(ctx, filemq.Entry{Path: "plan"})
+	}}
+	commit := func(terms fileguard.Terms) error {
+		p, err := s.CreateWith(filemq.Entry{Path: "plan"}, terms)
 		if err == nil {
-			_, err = p.Commit(ctx, filemq.Entry{Path: "plan"})
+			_, err = p.CommitWith(t.Context(), filemq.Entry{Path: "plan"}, terms)
 		}
 		return err
 	}
-	if err := commit(t.Context()); err != nil {
+	if err := commit(fileguard.Terms{}); err != nil {
 		t.Fatal(err)
 	}
-	for _, err := range []error{commit(guarded), s.Delete(guarded, "plan", time.Now())} {
+	for _, err := range []error{commit(guarded), s.DeleteWith("plan", time.Now(), guarded)} {
 		if !errors.Is(err, filemq.ErrChanged) {
 			t.Errorf("the store returns %v", err)
 		}

@@ -19,14 +19,14 @@ var errHasHardLinks = errors.New("the file has hard links")
 
 // isInPlace reports whether the guard of a commit has found the new content under its name. It then records that file.
 func (s *Store) isInPlace(c *pendingCommit) bool {
-	name, receipts := c.entry.Path, c.receipts()
+	name, receipts := c.entry.Path, c.terms.Receipts
 	if c.part.separates || c.part.target != "" || receipts == nil || !receipts.IsReplacing(name, c.entry.SHA256) {
 		return false
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
 	info, err := s.lookUp(name)
-	if cmp.Or(err, s.checkOpen(), s.Moved(), fileguard.CheckPermission(c.ctx)) != nil { // The rename reports it.
+	if cmp.Or(err, s.checkOpen(), s.Moved(), c.terms.CheckPermission()) != nil { // The rename reports it.
 		return false
 	}
 	if info == nil || !c.wasSeen(stampOf(info)) || disk.IsPlanted(s.files.root, name) {
@@ -46,11 +46,11 @@ func (s *Store) isInPlace(c *pendingCommit) bool {
 func (s *Store) keepInPlace(c *pendingCommit) error {
 	e := *c.entry
 	e.Modes = c.part.modes
-	return errors.Join(c.part.discard(), s.SetModes(c.ctx, e), s.AwaitFlushed(e.Path), c.receipts().Flush())
+	return errors.Join(c.part.discard(), s.setModes(c.ctx, e, &c.terms), s.AwaitFlushed(e.Path), c.terms.Receipts.Flush())
 }
 
 // separate replaces a file that has hard links with a copy that has the modes of e, unless it is no longer as seen.
-func (s *Store) separate(ctx context.Context, e filemq.Entry, seen fs.FileInfo) error {
+func (s *Store) separate(ctx context.Context, e filemq.Entry, seen fs.FileInfo, terms fileguard.Terms) error {
 	file, err := s.files.finder.OpenFile(e.Path, nonblock, 0)
 	if err != nil {
 		return err
@@ -60,7 +60,7 @@ func (s *Store) separate(ctx context.Context, e filemq.Entry, seen fs.FileInfo) 
 	if !s.cfg.Archive || e.ModTime.IsZero() {
 		e.ModTime = seen.ModTime()
 	}
-	p, err := s.Create(ctx, e)
+	p, err := s.CreateWith(e, terms)
 	if err != nil {
 		return err
 	}
@@ -68,11 +68,12 @@ func (s *Store) separate(ctx context.Context, e filemq.Entry, seen fs.FileInfo) 
 	if _, err := io.Copy(io.NewOffsetWriter(p, 0), disk.Cancelable(ctx, io.LimitReader(file, e.Size))); err != nil {
 		return errors.Join(err, p.Discard())
 	}
-	_, err = p.Commit(fileguard.With(ctx, func(filemq.SHA256, bool) error {
+	terms.Guard = func(filemq.SHA256, bool) error {
 		if now, err := s.files.stamp(e.Path); err != nil || now != stampOf(seen) {
 			return filemq.ErrChanged
 		}
 		return nil
-	}), e)
+	}
+	_, err = p.CommitWith(ctx, e, terms)
 	return err
 }

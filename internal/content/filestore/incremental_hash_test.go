@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // The digest is that of the final content, in whatever order a large file is written and
@@ -40,11 +41,11 @@ func TestDigestsMatchTheFinalContent(t *testing.T) {
 		"twice":                       append(slices.Clone(steps), steps...),
 	} {
 		t.Run(name, func(t *testing.T) {
-			begin, want := open(t, Config{Dir: t.TempDir()}).Create, entry
+			begin, want := open(t, Config{Dir: t.TempDir()}).CreateWith, entry
 			if strings.HasSuffix(name, "few processors") {
 				begin, want.SHA256, fewCPUs = open(t, Config{Dir: t.TempDir()}).Resume, filemq.SHA256{}, true
 			}
-			p, err := begin(t.Context(), want)
+			p, err := begin(want, fileguard.Terms{})
 			if err != nil {
 				t.Fatal(err)
 			}

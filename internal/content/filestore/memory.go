@@ -67,7 +67,7 @@ func (s *Store) deleteInMemory(ctx context.Context, name string, at time.Time) e
 	s.names.Lock()
 	defer s.names.Unlock()
 	if r := s.index.get(name); r == nil || r.at != inMemory {
-		return s.checkOpen()
+		return errors.Join(s.rules.check(name), s.checkOpen())
 	}
 	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
 	s.checkSoon(name) // the file may have hidden a link

@@ -2,13 +2,13 @@ package filestore
 
 import (
 	"cmp"
-	"context"
 	"io/fs"
 	"os"
 	"path"
 	"runtime"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // Even a store that does not preserve modes keeps a private source private. A new entry gives group and others no
@@ -76,14 +76,14 @@ var noLimit = disk.Access{Mode: fs.ModePerm, Group: disk.AnyGroup}
 // followDirModes applies modes to dir and its parents, before a file arrives in it. A store that does not preserve
 // modes changes only the directories that it has created for this sender. If another one is more open than its source,
 // the entries in it are closed instead, so the file must be disk.Access.Behind limit. The caller must hold names.
-func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Access) (limit disk.Access, err error) {
+func (s *Store) followDirModes(terms *fileguard.Terms, dir string, modes []disk.Access) (limit disk.Access, err error) {
 	if s.preservesModes() {
-		return noLimit, s.setDirModes(ctx, dir, modes)
+		return noLimit, s.setDirModes(terms, dir, modes)
 	}
 	if len(modes) == 0 {
 		return noLimit, nil
 	}
-	above, err := s.followDirModes(ctx, path.Dir(dir), modes[1:]) // The store's directory stands for all beyond it.
+	above, err := s.followDirModes(terms, path.Dir(dir), modes[1:]) // The store's directory stands for all beyond it.
 	source := modes[0].Behind(above)
 	const listAndEnter = 0o055
 	if err != nil || source.Mode&listAndEnter == listAndEnter {
@@ -93,7 +93,7 @@ func (s *Store) followDirModes(ctx context.Context, dir string, modes []disk.Acc
 	if err != nil {
 		return noLimit, err
 	}
-	isOwn := s.ownedDirs != nil && s.ownerOf(dir) == disk.OwnerMode(ctx)
+	isOwn := s.ownedDirs != nil && s.ownerOf(dir) == terms.DirOwner()
 	if isOwn && info.Mode()&fs.ModeSticky == 0 { // several users share a sticky one
 		s.limitDir(dir, info, source)
 	} else if info.Mode()&enterBits&^source.ModeFor(disk.AccessOf(info).Group) != 0 {
@@ -114,8 +114,8 @@ func (s *Store) limitDir(dir string, info fs.FileInfo, source disk.Access) {
 
 // limitCopy closes an unchanged copy and its directories to those who cannot read their sources. The caller must
 // hold names.
-func (s *Store) limitCopy(ctx context.Context, name string, info fs.FileInfo, modes []disk.Access) error {
-	limit, err := s.followDirModes(ctx, path.Dir(name), modes[1:])
+func (s *Store) limitCopy(terms *fileguard.Terms, name string, info fs.FileInfo, modes []disk.Access) error {
+	limit, err := s.followDirModes(terms, path.Dir(name), modes[1:])
 	limited := disk.AccessOf(info)
 	limited.Mode &^= unreadableClasses(modes[0].Behind(limit).ModeFor(limited.Group))
 	return cmp.Or(s.changeFile(name, info, disk.Copy{Source: limited}), err)

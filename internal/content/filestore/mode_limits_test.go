@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -88,7 +89,7 @@ func TestAPrivateDirectoryIsPrivateFromItsCreation(t *testing.T) {
 	s := open(t, preserving(dir))
 	s.names.Lock()
 	defer s.names.Unlock()
-	check.NoError(t, s.makeDirs(t.Context(), "a/b/f", disk.ParseModes("700/755/644")))
-	check.NoError(t, s.makeDirs(t.Context(), "c/empty/", disk.ParseModes("755/700/")))
+	check.NoError(t, s.makeDirs(&fileguard.Terms{}, "a/b/f", disk.ParseModes("700/755/644")))
+	check.NoError(t, s.makeDirs(&fileguard.Terms{}, "c/empty/", disk.ParseModes("755/700/")))
 	hosttest.WantModes(t, dir, map[string]string{"a": "drwx------", "a/b": "drwxr-xr-x", "c": "drwxr-xr-x", "c/empty": "drwx------"})
 }

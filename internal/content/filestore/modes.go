@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
@@ -144,10 +145,10 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 	modes := disk.ParseModes(c.part.modes)
 	var err error
 	if len(modes) > 0 {
-		next := dirModes{dir: dir.info, owner: disk.OwnerMode(c.ctx), modes: modes[1:]}
+		next := dirModes{dir: dir.info, owner: c.terms.DirOwner(), modes: modes[1:]}
 		if !next.equals(&g.lastModes) {
 			g.lastModes = dirModes{}
-			next.limit, err = s.followDirModes(c.ctx, dir.name, next.modes)
+			next.limit, err = s.followDirModes(&c.terms, dir.name, next.modes)
 			if err != nil {
 				return err
 			}
@@ -311,20 +312,32 @@ func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry, modes []disk
 // SetModes applies the modes of an entry to the file, if it has that content, and to its
 // directories. If the entry is an empty directory, SetModes creates it, but does not flush it. A file
 // with hard links is replaced with a copy first.
-func (s *Store) SetModes(ctx context.Context, e filemq.Entry) error {
+func (s *Store) SetModes(ctx context.Context, e filemq.Entry, terms fileguard.Terms) error {
+	// An adopted file keeps its time for as long as it has other names, which may be the user's. A new mode separates it.
+	if r := terms.Receipts; r != nil && r.Get(e.Path).WasLinked && r.HasHardLinks(e.Path) {
+		modes := e
+		modes.ModTime = time.Time{}
+		if err := s.setModes(ctx, modes, &terms); err != nil || r.HasHardLinks(e.Path) {
+			return err
+		}
+	}
+	return s.setModes(ctx, e, &terms)
+}
+
+func (s *Store) setModes(ctx context.Context, e filemq.Entry, terms *fileguard.Terms) error {
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
 	s.claimFile(e.Path)
-	info, err := s.setModesInPlace(ctx, e)
+	info, err := s.setModesInPlace(ctx, e, terms)
 	if errors.Is(err, errHasHardLinks) {
-		return s.separate(ctx, e, info)
+		return s.separate(ctx, e, info, *terms)
 	}
 	return wrap(e.Path, err)
 }
 
 // setModesInPlace is setModes, except for a file that has to be separated from its hard links, which it describes.
-func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry) (fs.FileInfo, error) {
+func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry, terms *fileguard.Terms) (fs.FileInfo, error) {
 	modes := disk.ParseModes(e.Modes)
 	verified := s.verifyTouched(ctx, &e, modes)
 	s.names.Lock()
@@ -333,7 +346,7 @@ func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry) (fs.FileInf
 		return nil, err
 	}
 	if disk.AreDirModes(e.Modes) && len(modes) > 0 && s.preservesModes() {
-		return nil, s.makeEmptyDir(ctx, e.Path, modes)
+		return nil, s.makeEmptyDir(terms, e.Path, modes)
 	}
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
@@ -344,15 +357,15 @@ func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry) (fs.FileInf
 	isSame := r != nil && r.entry.SameContent(&e) && (!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
 	switch {
 	case !isSame:
-		return nil, s.reopenEdited(ctx, e.Path, modes, withheld)
+		return nil, s.reopenEdited(terms, e.Path, modes, withheld)
 	case len(modes) == 0:
 	case !s.preservesModes():
-		return info, s.limitCopy(ctx, e.Path, info, modes)
+		return info, s.limitCopy(terms, e.Path, info, modes)
 	default:
 		// A copy has the owner's bits, but a file of the user may not.
 		rule, err := s.copyOf(e.Path, modes[0], disk.AccessOf(info), ownerFileBits&info.Mode())
 		if err == nil {
-			err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:])
+			err = s.setDirModes(terms, path.Dir(e.Path), modes[1:])
 		}
 		if err == nil {
 			err = s.changeFile(e.Path, info, rule)

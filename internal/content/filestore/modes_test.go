@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -36,7 +36,7 @@ func deliverAs(t *testing.T, s *Store, owner, name, modes string) {
 	want.Modes = modes
 	p, err := s.Create(t.Context(), want)
 	if err == nil {
-		_, err = p.Commit(disk.WithOwnerMode(t.Context(), owner), want)
+		_, err = p.(Partial).CommitWith(t.Context(), want, fileguard.Terms{Owner: owner})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestAChangeOfModeAloneIsLimited(t *testing.T) {
 		deliverAs(t, s, "ann", name, "640")
 		changed := announced(name, nil)
 		changed.Modes = modes
-		if err := s.SetModes(disk.WithOwnerMode(t.Context(), "ann"), changed); err != nil {
+		if err := s.SetModes(t.Context(), changed, fileguard.Terms{Owner: "ann"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -121,7 +121,7 @@ func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
 		hosttest.Chmod(t, filepath.Join(dir, name), 0o644)
 		check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(time.Second)))
 		e.Modes = "600"
-		check.NoError(t, s.SetModes(t.Context(), e))
+		check.NoError(t, s.SetModes(t.Context(), e, fileguard.Terms{}))
 	}
 	hosttest.WantModes(t, dir, map[string]string{"touched": "-rw-------", "edited": "-rw-r--r--"})
 }
@@ -139,7 +139,7 @@ func TestAnEditThatKeepsSizeAndTimeGainsNoPermissions(t *testing.T) {
 			return stampOf(check.Must(os.Stat(path))) != stampOf(before)
 		})
 		e.Modes = "644"
-		check.NoError(t, s.SetModes(t.Context(), e))
+		check.NoError(t, s.SetModes(t.Context(), e, fileguard.Terms{}))
 	}
 	hosttest.WantModes(t, dir, map[string]string{"rewritten": "-rw-r--r--", "edited": "-rw-------"})
 }
@@ -180,15 +180,15 @@ func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
 	if err := os.Symlink("real", filepath.Join(dir, "link")); err != nil {
 		t.Fatal(err)
 	}
-	ctx := disk.WithOwnerMode(t.Context(), "ann")
+	terms := fileguard.Terms{Owner: "ann"}
 	for _, name := range []string{"link", "link/inner", "real/file", "../out", ".filemq/inner"} {
-		if err := s.SetModes(ctx, filemq.Entry{Path: name, Modes: "755/755/"}); err == nil {
+		if err := s.SetModes(t.Context(), filemq.Entry{Path: name, Modes: "755/755/"}, terms); err == nil {
 			t.Errorf("%s was accepted as a directory", name)
 		}
 	}
 	other := announced("real/file", []byte("other"))
 	other.Modes = "755/644"
-	if err := s.SetModes(ctx, other); err != nil {
+	if err := s.SetModes(t.Context(), other, terms); err != nil {
 		t.Error(err)
 	}
 	hosttest.WantModes(t, dir, map[string]string{"real": "drwx------", "real/file": "-rw-------", "real/inner": hosttest.Gone})
@@ -203,7 +203,7 @@ func TestEmptyDirectoriesAreLimited(t *testing.T) {
 		name string
 		want error
 	}{{"a/b", nil}, {"c/d", filemq.ErrFull}, {"a/e", nil}, {"f", filemq.ErrFull}, {"a/b", nil}} {
-		if err := s.SetModes(t.Context(), filemq.Entry{Path: step.name, Modes: "700/"}); !errors.Is(err, step.want) {
+		if err := s.SetModes(t.Context(), filemq.Entry{Path: step.name, Modes: "700/"}, fileguard.Terms{}); !errors.Is(err, step.want) {
 			t.Errorf("%s: %v, want %v", step.name, err, step.want)
 		}
 	}
@@ -219,8 +219,8 @@ func TestADirectoryFollowsItsSourceAboveOneOfTheUser(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()
 	s := open(t, preserving(dir))
-	check.NoError(t, s.SetModes(t.Context(), filemq.Entry{Path: "sent", Modes: "755/"}))
+	check.NoError(t, s.SetModes(t.Context(), filemq.Entry{Path: "sent", Modes: "755/"}, fileguard.Terms{}))
 	hosttest.Mkdir(t, filepath.Join(dir, "sent/mine"), 0o755)
-	check.NoError(t, s.SetModes(t.Context(), filemq.Entry{Path: "sent/mine", Modes: "700/700/"}))
+	check.NoError(t, s.SetModes(t.Context(), filemq.Entry{Path: "sent/mine", Modes: "700/700/"}, fileguard.Terms{}))
 	hosttest.WantModes(t, dir, map[string]string{"sent": "drwx------", "sent/mine": "drwxr-xr-x"})
 }

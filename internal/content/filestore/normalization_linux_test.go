@@ -63,7 +63,7 @@ func TestASecondSpellingIsAConflict(t *testing.T) {
 		late := check.Must(s.Create(t.Context(), announced(second, nil)))
 		check.NoError(t, deliver(t, s, first, []byte("first")))
 		guard := func(filemq.SHA256, bool) error { return errors.New("the guard was asked about another name's copy") }
-		_, err := late.Commit(fileguard.With(t.Context(), guard), announced(second, nil))
+		_, err := late.(Partial).CommitWith(t.Context(), announced(second, nil), fileguard.Terms{Guard: guard})
 		check.Equal(t, "a concurrent delivery is a conflict", errors.Is(err, fs.ErrExist), true)
 		check.NoError(t, deliver(t, s, first+".d/a", []byte("first")))
 		write(t, cfg.Dir, first, "edited")

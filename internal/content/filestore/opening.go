@@ -1,7 +1,6 @@
 package filestore
 
 import (
-	"context"
 	"io/fs"
 	"maps"
 	"path"
@@ -80,15 +79,14 @@ func (o *openings) announcedIn(dir, name string) fs.FileMode {
 
 // prepareOpening closes the copies in a directory that is about to get a mode, and reports whether it may. The caller
 // must hold names.
-func (s *Store) prepareOpening(ctx context.Context, dir string, has, wanted fs.FileMode) bool {
+func (s *Store) prepareOpening(terms *fileguard.Terms, dir string, has, wanted fs.FileMode) bool {
 	newcomers := wanted &^ has & enterBits * 0o7
-	mayBeSecret := fileguard.SecretsFrom(ctx)
-	if newcomers == 0 || mayBeSecret == nil {
+	if newcomers == 0 || terms.MayBeSecret == nil {
 		delete(s.openings.dirs, dir)
 		return true
 	}
 	isClosed := func(name string) bool {
-		return !mayBeSecret(name) || s.closeCopy(name, newcomers&^s.openings.announcedIn(dir, name))
+		return !terms.MayBeSecret(name) || s.closeCopy(name, newcomers&^s.openings.announcedIn(dir, name))
 	}
 	o := s.openings.dirs[dir]
 	if o.newcomers != newcomers { // Each file of the directory leads here until it has opened.
@@ -144,11 +142,11 @@ func (s *Store) closeCopy(name string, bits fs.FileMode) bool {
 }
 
 // reopenEdited returns to a modified copy those withheld permissions that its source has. The caller must hold names.
-func (s *Store) reopenEdited(ctx context.Context, name string, modes []disk.Access, withheld fs.FileMode) error {
+func (s *Store) reopenEdited(terms *fileguard.Terms, name string, modes []disk.Access, withheld fs.FileMode) error {
 	if len(modes) == 0 || (withheld == 0 && len(s.openings.dirs) == 0) {
 		return nil
 	}
-	if err := s.setDirModes(ctx, path.Dir(name), modes[1:]); err != nil {
+	if err := s.setDirModes(terms, path.Dir(name), modes[1:]); err != nil {
 		return err
 	}
 	if info, err := s.files.lstat(name); err == nil && info.Mode().IsRegular() {
@@ -166,6 +164,6 @@ func (s *Store) noteCommit(c *pendingCommit) {
 		return
 	}
 	if modes := disk.ParseModes(c.part.modes); len(modes) > 0 {
-		_ = s.setDirModes(c.ctx, path.Dir(c.entry.Path), modes[1:]) // The same call has just succeeded.
+		_ = s.setDirModes(&c.terms, path.Dir(c.entry.Path), modes[1:]) // The same call has just succeeded.
 	}
 }

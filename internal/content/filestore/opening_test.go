@@ -3,7 +3,6 @@
 package filestore
 
 import (
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -25,16 +24,16 @@ const (
 // An openingLab is a store with the private directory d, which contains the readable, empty copies a, b and sub/c.
 type openingLab struct {
 	*testing.T
-	s   *Store
-	dir string
-	ctx context.Context
+	s     *Store
+	dir   string
+	terms fileguard.Terms
 }
 
 func newOpeningLab(t *testing.T) *openingLab {
 	withUmask(t, 0o022)
 	l := &openingLab{T: t, dir: t.TempDir()}
 	l.s = open(t, preserving(l.dir))
-	l.ctx = fileguard.WithSecrets(disk.WithOwnerMode(t.Context(), "ann"), func(name string) bool { return !strings.HasSuffix(name, "mine") })
+	l.terms = fileguard.Terms{Owner: "ann", MayBeSecret: func(name string) bool { return !strings.HasSuffix(name, "mine") }}
 	deliverAs(t, l.s, "ann", "d/a", "700/644")
 	deliverAs(t, l.s, "ann", "d/b", "700/644")
 	deliverAs(t, l.s, "ann", "d/sub/c", "700/755/644")
@@ -44,7 +43,7 @@ func newOpeningLab(t *testing.T) *openingLab {
 func (l *openingLab) chmod(name, modes string) {
 	e := announced(name, nil)
 	e.Modes = modes
-	check.NoError(l, l.s.SetModes(l.ctx, e))
+	check.NoError(l, l.s.SetModes(l.Context(), e, l.terms))
 }
 
 // update replaces a copy. meanwhile runs after the guard has seen the old one.
@@ -55,9 +54,11 @@ func (l *openingLab) update(name, modes string, meanwhile func()) {
 func (l *openingLab) tryUpdate(name, modes string, meanwhile func()) error {
 	e := announced(name, []byte("new"))
 	e.Modes = modes
-	p := check.Must(l.s.Create(l.ctx, e))
+	p := check.Must(l.s.CreateWith(e, l.terms))
 	check.Must(p.WriteAt([]byte("new"), 0))
-	_, err := p.Commit(fileguard.With(l.ctx, func(filemq.SHA256, bool) error { meanwhile(); return nil }), e)
+	terms := l.terms
+	terms.Guard = func(filemq.SHA256, bool) error { meanwhile(); return nil }
+	_, err := p.CommitWith(l.Context(), e, terms)
 	return err
 }
 

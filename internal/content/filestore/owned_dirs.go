@@ -2,7 +2,6 @@ package filestore
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -48,13 +47,12 @@ func (s *Store) loadOwnedDirs() (err error) {
 // inheritDirs takes over the directories of a mirror from a release that did not record them: those that
 // contain copies, and those that have contained some and that the source still has.
 func (s *Store) inheritDirs() error {
-	owner := disk.OwnerMode(context.Background())
 	for name, r := range s.index.records { // nothing else uses the index yet
 		for dir := path.Dir(name); dir != "." && s.ownerOf(dir) == ""; dir = path.Dir(dir) {
 			if r.entry.Deleted && s.cfg.SourceHasDir != nil && !s.cfg.SourceHasDir(dir) {
 				continue
 			}
-			if err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: owner}); err != nil {
+			if err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: fileguard.AnyOwner}); err != nil {
 				return err
 			}
 		}
@@ -64,7 +62,7 @@ func (s *Store) inheritDirs() error {
 
 // makeDirs creates the missing directories of a name. If the name ends in emptyMark, they count toward
 // maxEmptyDirs. modes are those of the entry, and may be nil. The caller must hold names.
-func (s *Store) makeDirs(ctx context.Context, name string, modes []disk.Access) error {
+func (s *Store) makeDirs(terms *fileguard.Terms, name string, modes []disk.Access) error {
 	existing := path.Dir(name)
 	for existing != "." && !s.files.isDirectory(existing) {
 		existing = path.Dir(existing)
@@ -79,7 +77,7 @@ func (s *Store) makeDirs(ctx context.Context, name string, modes []disk.Access) 
 			mode = s.newDirMode(dir, modes[above])
 		}
 		// The record comes first, or else a kill could leave a directory that seems to be the user's.
-		err := s.recordDir(ctx, dir, strings.HasSuffix(name, emptyMark))
+		err := s.recordDir(terms, dir, strings.HasSuffix(name, emptyMark))
 		if err == nil {
 			err = s.files.root.Mkdir(filepath.FromSlash(dir), mode)
 		}
@@ -101,12 +99,12 @@ func (s *Store) makeDirs(ctx context.Context, name string, modes []disk.Access) 
 }
 
 // recordDir records for whom a directory is created. The caller must hold names.
-func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
+func (s *Store) recordDir(terms *fileguard.Terms, dir string, isEmpty bool) error {
 	if s.ownedDirs == nil {
 		return nil
 	}
 	s.forgetDir(dir)
-	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)}
+	r := ownedDir{Name: dir, Sender: terms.DirOwner()}
 	if s.mayBeTop(dir) {
 		r.Tree = r.Sender
 	}
@@ -164,7 +162,7 @@ func (s *Store) forgetDir(dir string) {
 // A directory of the local user or another sender can only lose group and other permissions, so that a
 // sender can protect its own files, but cannot unlock the directory. The same applies to one with sharedMark.
 // The caller must hold names.
-func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access) error {
+func (s *Store) setDirModes(terms *fileguard.Terms, dir string, modes []disk.Access) error {
 	for i := 0; i < len(modes) && dir != "."; i++ {
 		info, err := s.files.lstat(dir)
 		if err != nil {
@@ -175,11 +173,11 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 		if err != nil {
 			return err
 		}
-		_, isExclusive := s.OwnsDir(ctx, dir)
+		_, isExclusive := s.OwnsDir(dir, terms.DirOwner())
 		gains := rule.Source.Mode.Perm()&^info.Mode() != 0
 		mayFollow := isExclusive && (!gains || !s.isReplacedTop(dir))
 		switch {
-		case mayFollow && s.prepareOpening(ctx, dir, has.Mode, rule.Source.Mode):
+		case mayFollow && s.prepareOpening(terms, dir, has.Mode, rule.Source.Mode):
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = has
 		default:
@@ -194,8 +192,8 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 }
 
 // makeEmptyDir creates a directory with its parents, and applies modes. The caller must hold names.
-func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Access) error {
-	owner := disk.OwnerMode(ctx)
+func (s *Store) makeEmptyDir(terms *fileguard.Terms, dir string, modes []disk.Access) error {
+	owner := terms.DirOwner()
 	isMirror := s.cfg.Preserve == ExactModes
 	if err := s.checkClaims(dir); err != nil && !isMirror { // Its owner is recorded under the other spelling.
 		return err
@@ -206,9 +204,9 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 			dir = path.Dir(dir)
 			modes = modes[1:]
 		}
-		return s.setDirModes(ctx, dir, modes)
+		return s.setDirModes(terms, dir, modes)
 	}
-	if err := cmp.Or(s.Moved(), fileguard.CheckPermission(ctx)); err != nil {
+	if err := cmp.Or(s.Moved(), terms.CheckPermission()); err != nil {
 		return err
 	}
 	if !isMirror && s.files.hasLinks { // Another spelling, such as GIT~1, would bypass the rules for hidden names.
@@ -221,9 +219,9 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 			return err
 		}
 	}
-	err := s.makeDirs(ctx, dir+emptyMark, modes)
+	err := s.makeDirs(terms, dir+emptyMark, modes)
 	if err == nil {
-		err = s.setDirModes(ctx, dir, modes)
+		err = s.setDirModes(terms, dir, modes)
 	}
 	return nameRefused(dir, err)
 }
@@ -244,14 +242,14 @@ func (s *Store) checkDirRoom(dir string) error {
 	return nil
 }
 
-// ReleaseDir removes a directory if it is empty, and was created for the owner.
-func (s *Store) ReleaseDir(ctx context.Context, dir string) error {
+// ReleaseDir removes a directory if it is empty, and was created for owner.
+func (s *Store) ReleaseDir(dir, owner string) error {
 	if !s.preservesModes() {
 		return nil
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	if dir = s.claimedName(dir); s.ownerOf(dir) != disk.OwnerMode(ctx) {
+	if dir = s.claimedName(dir); s.ownerOf(dir) != owner {
 		return nil
 	}
 	return s.removeDir(dir)

@@ -148,17 +148,22 @@ func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if s.memory != nil {
 		return s.createInMemory(ctx, want)
 	}
-	return s.create(ctx, want, false)
+	return s.CreateWith(want, fileguard.Terms{})
 }
 
-// Resume is like Create, for a caller that verifies the ranges that Have returns. It also resumes a
+// CreateWith is like Create, on the terms of a sender.
+func (s *Store) CreateWith(want filemq.Entry, terms fileguard.Terms) (Partial, error) {
+	return s.create(want, &terms, false)
+}
+
+// Resume is like CreateWith, for a caller that verifies the ranges that Have returns. It also resumes a
 // partial file of the same size if either SHA-256 is unknown, and Close keeps such a file.
-func (s *Store) Resume(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	return s.create(ctx, want, want.Size >= 0)
+func (s *Store) Resume(want filemq.Entry, terms fileguard.Terms) (Partial, error) {
+	return s.create(want, &terms, want.Size >= 0)
 }
 
-func (s *Store) create(ctx context.Context, want filemq.Entry, verified bool) (filemq.Partial, error) {
-	if err := s.mayCreate(ctx, &want); err != nil {
+func (s *Store) create(want filemq.Entry, terms *fileguard.Terms, verified bool) (Partial, error) {
+	if err := s.mayCreate(&want, terms); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
@@ -221,7 +226,7 @@ func lacksSHA1(want *filemq.Entry) bool {
 }
 
 // mayCreate returns an error if the store refuses a file.
-func (s *Store) mayCreate(ctx context.Context, want *filemq.Entry) error {
+func (s *Store) mayCreate(want *filemq.Entry, terms *fileguard.Terms) error {
 	switch {
 	case s.cfg.ReadOnly:
 		return errReadOnly
@@ -239,7 +244,7 @@ func (s *Store) mayCreate(ctx context.Context, want *filemq.Entry) error {
 	if err := s.Conflict(want.Path); !errors.Is(err, errSpelling) {
 		return err
 	}
-	if err := s.FollowRename(*want, fileguard.RenameFrom(ctx)); err != nil {
+	if err := s.FollowRename(*want, terms.BeforeRename); err != nil {
 		return err
 	}
 	return s.Conflict(want.Path)

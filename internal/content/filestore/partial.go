@@ -12,10 +12,17 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
-// partial is an incomplete file that is being written. It implements filemq.Partial.
+// A Partial is a filemq.Partial that can be committed on the terms of a sender.
+type Partial interface {
+	filemq.Partial
+	fileguard.Partial
+}
+
+// partial is an incomplete file that is being written. It implements Partial.
 type partial struct {
 	s         *Store
 	data      string // name of the data file
@@ -164,6 +171,11 @@ func (p *partial) discard() error {
 
 // Commit implements filemq.Partial. Concurrent calls are committed in groups, which share flushes.
 func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+	return p.CommitWith(ctx, is, fileguard.Terms{})
+}
+
+// CommitWith implements Partial.
+func (p *partial) CommitWith(ctx context.Context, is filemq.Entry, terms fileguard.Terms) (filemq.Entry, error) {
 	if !p.end() {
 		return filemq.Entry{}, filemq.ErrEnded
 	}
@@ -174,7 +186,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 	}
 	isStored := false
 	if err == nil {
-		isStored, err = p.s.commitFile(ctx, p, &entry)
+		isStored, err = p.s.commitFile(ctx, p, &entry, &terms)
 	}
 	if !isStored {
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())

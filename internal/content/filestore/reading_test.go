@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // A large file can be read while it is being hashed, but a small one cannot.
@@ -81,9 +82,9 @@ func TestResumeNeedsNoDigest(t *testing.T) {
 		s := open(t, cfg)
 		begin := s.Resume
 		if step.create {
-			begin = s.Create
+			begin = s.CreateWith
 		}
-		p, err := begin(t.Context(), step.want)
+		p, err := begin(step.want, fileguard.Terms{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -99,7 +100,7 @@ func TestResumeNeedsNoDigest(t *testing.T) {
 	}
 
 	s := open(t, cfg)
-	p, err := s.Resume(t.Context(), unknown)
+	p, err := s.Resume(unknown, fileguard.Terms{})
 	if err != nil {
 		t.Fatal(err)
 	}

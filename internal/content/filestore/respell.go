@@ -15,8 +15,7 @@ import (
 
 // FollowRename makes room for a file whose name changed only in case, on a file system that
 // ignores case. It calls before first, and stops if that fails. Create performs the same rename:
-// see fileguard.WithRename.
-// before may be nil.
+// see fileguard.Terms.BeforeRename. before may be nil.
 //
 // Two names that differ in case or normalization may also be two distinct files at the sender, and then one must not
 // replace the other. The change is therefore treated as a rename only if the old name has the same

@@ -29,15 +29,15 @@ func TestAFileThatAppearsAfterTheGuardPassesOnNothing(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "plan")
 	s := open(t, scanOnceConfig(dir))
-	guarded := fileguard.With(t.Context(), func(filemq.SHA256, bool) error {
+	guarded := fileguard.Terms{Guard: func(filemq.SHA256, bool) error {
 		hosttest.WriteFile(t, path, "another user's")
 		_ = os.Chown(path, stranger, stranger) // without root, only the mode is tested
 		return os.Chmod(path, 0o666)
-	})
+	}}
 	want := announced("plan", []byte("private"))
 	p := check.Must(s.Create(t.Context(), want))
 	check.Must(p.WriteAt([]byte("private"), 0))
-	_, err := p.Commit(guarded, want)
+	_, err := p.(Partial).CommitWith(t.Context(), want, guarded)
 	check.Equal(t, "the commit fails", errors.Is(err, filemq.ErrChanged), true)
 	data, _ := partNames("plan")
 	kept := accessAt(filepath.Join(dir, partDirName, data))

@@ -367,16 +367,21 @@ func (s *Store) wait(ctx context.Context) error {
 // Delete implements filemq.Store. For a linked file, it removes only the link. Concurrent calls share
 // flushes.
 func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
+	if s.memory != nil {
+		return s.deleteInMemory(ctx, name, at)
+	}
+	return s.DeleteWith(name, at, fileguard.Terms{})
+}
+
+// DeleteWith is like Delete, on the terms of a sender.
+func (s *Store) DeleteWith(name string, at time.Time, terms fileguard.Terms) error {
 	if err := s.rules.check(name); err != nil {
 		return err
 	}
 	if s.cfg.ReadOnly {
 		return errReadOnly
 	}
-	if s.memory != nil {
-		return s.deleteInMemory(ctx, name, at)
-	}
-	wasSeen, err := s.askGuard(ctx, name, filemq.SHA256{})
+	wasSeen, err := s.askGuard(terms.Guard, name, filemq.SHA256{})
 	if err != nil {
 		return wrap(name, err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -83,7 +84,7 @@ func TestNothingGoesThroughALinkThatHasReplacedADirectory(t *testing.T) {
 	check.Equal(t, "a write is refused", errors.Is(err, fs.ErrExist), true)
 	_, err = s.Open(t.Context(), "a/f")
 	check.Equal(t, "a read is refused", errors.Is(err, fs.ErrNotExist), true)
-	err = s.SetModes(t.Context(), filemq.Entry{Path: "a/empty", Modes: "700/"})
+	err = s.SetModes(t.Context(), filemq.Entry{Path: "a/empty", Modes: "700/"}, fileguard.Terms{})
 	check.Equal(t, "a directory is refused", errors.Is(err, fs.ErrExist), true)
 	check.NoError(t, s.Delete(t.Context(), "a/f", time.Now()))
 	check.Equal(t, "the tree", hosttest.Tree(t, dir), "a->b b/f=x")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -28,7 +29,7 @@ func TestAnUnusualTimeArrivesOrIsReported(t *testing.T) {
 			want.ModTime = inYear(year)
 			if isUpdate {
 				check.NoError(t, deliver(t, s, "file", nil))
-				check.NoError(t, s.SetModes(t.Context(), want))
+				check.NoError(t, s.SetModes(t.Context(), want, fileguard.Terms{}))
 			} else {
 				check.Must(check.Must(s.Create(t.Context(), want)).Commit(t.Context(), want))
 			}

@@ -77,7 +77,7 @@ type Tree struct {
 
 	Top      string      // its name in the store; "" for the whole store
 	Sender   string      // see tree.Feeder
-	DirOwner string      // see disk.WithOwnerMode
+	DirOwner string      // see fileguard.Terms.Owner; not empty
 	Tag      string      // begins the marks in the receipts
 	Disks    tree.Disks  // end them
 	Policy   tree.Policy // the receiver's part; without functions
@@ -105,10 +105,6 @@ func (t *Tree) Name(name string) string { return cmp.Or(tree.Join(t.Top, name), 
 func (t *Tree) Mark(name string) string {
 	below, _ := tree.Below(t.Top, name)
 	return t.Tag + t.Disks.Of(below)
-}
-
-func (t *Tree) asOwner(ctx context.Context) context.Context {
-	return disk.WithOwnerMode(ctx, t.DirOwner)
 }
 
 // Feeders returns the mirrors of the store, except those whose directories are missing or empty.

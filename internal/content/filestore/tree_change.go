@@ -23,14 +23,14 @@ const asideDir = ownDir + "/aside"
 const flushedName = ownDir + "/flushed"
 
 // HandOver records the result of tree.HandOver, and returns once that would survive a power cut. local is the whole copy.
-func (t *Tree) HandOver(ctx context.Context, taken []*tree.Local, local []tree.Local, adopts bool) (err error) {
-	s, ctx := t.Store, t.asOwner(ctx)
+func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (err error) {
+	s := t.Store
 	var receipts []fileguard.Receipt
 	var names []string
 	for _, l := range taken {
 		name := t.Name(l.Name)
 		if l.Kind == tree.Dir && name != "." {
-			err = cmp.Or(err, s.HandOverDir(ctx, name, true))
+			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true))
 		} else if l.Kind == tree.File {
 			r := t.Keeper.Receipt(name)
 			r.SHA256 = filemq.SHA256(l.Digest).String()
@@ -43,7 +43,7 @@ func (t *Tree) HandOver(ctx context.Context, taken []*tree.Local, local []tree.L
 		isShared := func(l tree.Local) bool {
 			return l.Kind == tree.Dir && accessOf(&l.Entry).GroupOnlyBits()&disk.GroupWrite != 0
 		}
-		err = cmp.Or(err, s.HandOverTree(ctx, top, slices.ContainsFunc(local, isShared)))
+		err = cmp.Or(err, s.HandOverTree(top, t.DirOwner, slices.ContainsFunc(local, isShared)))
 		t.limit = s.Limit(top)
 	}
 	if err = cmp.Or(err, s.AwaitFlushed(names...), s.ownedDirs.Sync()); err != nil {
@@ -77,13 +77,13 @@ func (t *Tree) Touch(ctx context.Context, e filemq.Entry, pair tree.Pair) error 
 }
 
 // SetDir applies the permissions of e to an existing directory. Unless it opens, that can only take some away.
-func (t *Tree) SetDir(ctx context.Context, e *tree.Entry, opens bool) error {
-	s, ctx, name := t.Store, t.asOwner(ctx), t.Name(e.Name)
+func (t *Tree) SetDir(e *tree.Entry, opens bool) error {
+	s, name := t.Store, t.Name(e.Name)
 	if err := t.Keeper.Refusal(name, true); err != nil {
 		return err
 	}
-	if isOwn, isExclusive := s.OwnsDir(ctx, name); opens && isOwn && !isExclusive {
-		if err := s.HandOverDir(ctx, name, false); err != nil {
+	if isOwn, isExclusive := s.OwnsDir(name, t.DirOwner); opens && isOwn && !isExclusive {
+		if err := s.HandOverDir(name, t.DirOwner, false); err != nil {
 			return err
 		}
 	}
@@ -92,7 +92,7 @@ func (t *Tree) SetDir(ctx context.Context, e *tree.Entry, opens bool) error {
 	s.flushed.forget(name, 1)
 	t.dirsState = nil
 	if name != "." {
-		return wrap(name, s.setDirModes(ctx, name, []disk.Access{accessOf(e)}))
+		return wrap(name, s.setDirModes(&fileguard.Terms{Owner: t.DirOwner}, name, []disk.Access{accessOf(e)}))
 	}
 	info, err := s.files.root.Stat(name)
 	if err == nil {

@@ -57,7 +57,7 @@ type examination struct {
 // enter the directories that the policy ignores.
 func (t *Tree) Examine(ctx context.Context, source tree.Listing, tops []string, policy *tree.Policy, trust Trust) ([]tree.Local, error) {
 	t.limit = t.Store.Limit(t.Top)
-	x := &examination{Tree: t, ctx: t.asOwner(ctx), source: source, policy: policy, trust: trust, unread: map[int]fs.FileInfo{}, state: sha256.New()}
+	x := &examination{Tree: t, ctx: ctx, source: source, policy: policy, trust: trust, unread: map[int]fs.FileInfo{}, state: sha256.New()}
 	x.local = make([]tree.Local, 0, len(source))
 	x.mounts = mountsIn(t.Store.cfg.Dir)
 	isAdded := map[string]bool{}

@@ -54,7 +54,7 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	defer a.unpin()
 	a.noteUnplanned(source)
 	for i := range plan.Restrict {
-		a.end(&plan.Restrict[i], r.Tree.SetDir(ctx, &plan.Restrict[i], false))
+		a.end(&plan.Restrict[i], r.Tree.SetDir(&plan.Restrict[i], false))
 	}
 	each(ctx, plan.Touch, maxWrites, func(pair tree.Pair) {
 		if err := r.Tree.Touch(ctx, a.entry(pair.Entry), pair); err != nil {
@@ -268,7 +268,7 @@ func (a *applier) open(ctx context.Context) {
 		case a.isHeld[pair.Name] || ctx.Err() != nil:
 			a.pending[pair.Name] = ""
 		default:
-			a.end(pair.Entry, a.Tree.SetDir(ctx, pair.Entry, true))
+			a.end(pair.Entry, a.Tree.SetDir(pair.Entry, true))
 		}
 	}
 }

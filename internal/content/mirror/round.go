@@ -245,7 +245,7 @@ func (r *Round) handOver(ctx context.Context, local []tree.Local, rivals []tree.
 		}
 	}
 	// The new feeder comes last, so that an interrupted hand-over is repeated.
-	if err := t.HandOver(ctx, taken, local, adopts); err != nil {
+	if err := t.HandOver(taken, local, adopts); err != nil {
 		return err
 	}
 	if err := r.record(rivals...); err != nil || !adopts {

@@ -64,10 +64,10 @@ func TestAPowerCutInTheMiddleOfAGroup(t *testing.T) {
 
 // start writes all files, and commits them in the background. It closes done when all have their results.
 func (d *delivery) start(c *card, store *filestore.Store, receipts *fileguard.Receipts, beforeRename func() error) (done chan struct{}) {
-	ctx := fileguard.WithPermission(c.ctx, beforeRename)
-	var parts []filemq.Partial
+	ctx, terms := c.ctx, fileguard.Terms{Receipts: receipts, Permit: beforeRename}
+	var parts []filestore.Partial
 	for i := range groupFiles {
-		p, err := store.Create(ctx, filemq.Entry{Path: nameInGroup(i), Size: filemq.Unknown})
+		p, err := store.CreateWith(filemq.Entry{Path: nameInGroup(i), Size: filemq.Unknown}, terms)
 		c.must(err)
 		_, err = p.WriteAt([]byte(d.version+nameInGroup(i)), 0)
 		c.must(err)
@@ -77,7 +77,7 @@ func (d *delivery) start(c *card, store *filestore.Store, receipts *fileguard.Re
 	for i, p := range parts {
 		commits.Go(func() {
 			is := filemq.Entry{Path: nameInGroup(i), Size: filemq.Unknown}
-			_, err := receipts.Commit(ctx, p, is, fileguard.Receipt{Sender: "office"}, func(next filemq.SHA256, _ bool) (filemq.SHA256, error) {
+			_, err := terms.Commit(ctx, p, is, fileguard.Receipt{Sender: "office"}, func(next filemq.SHA256, _ bool) (filemq.SHA256, error) {
 				return fileguard.Rule{Receipts: receipts}.Check(ctx, is.Path, next, receipts.ReadDigest)
 			})
 			if err != nil {

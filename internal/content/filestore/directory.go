@@ -120,6 +120,7 @@ func (f directory) list(name string, visit func(fs.FileInfo)) (err error) {
 	defer dir.Close() // opened read-only
 	for {
 		entries, err := dir.Readdir(batch) // It looks up each entry in dir, and not by its path.
+		slices.SortFunc(entries, ByName)
 		for _, e := range entries {
 			visit(e)
 		}
@@ -131,6 +132,9 @@ func (f directory) list(name string, visit func(fs.FileInfo)) (err error) {
 		}
 	}
 }
+
+// ByName orders the entries of a directory.
+func ByName(a, b fs.FileInfo) int { return strings.Compare(a.Name(), b.Name()) }
 
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
 // or link that has replaced a directory, and a directory for which keep returns true.

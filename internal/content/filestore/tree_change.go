@@ -242,7 +242,7 @@ func (t *Tree) Flush(created []string) error {
 	last, _ := root.ReadFile(flushedName)
 	isNew := !isWhole || !bytes.Equal(last, t.dirsState)
 	if isNew {
-		names = append(names, t.dirs...)
+		names = append(names, slices.DeleteFunc(t.dirs, func(dir string) bool { return t.Store.flushed.has(path.Dir(dir)) })...)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !t.Store.files.isDirectory(path.Dir(name)) }) // The round has removed it.
 	err := cmp.Or(t.Store.AwaitFlushed(names...), t.Receipts.Flush(), t.Store.Moved())

@@ -46,11 +46,12 @@ type examination struct {
 	policy *tree.Policy
 	trust  Trust
 
-	local  []tree.Local
-	unread map[int]fs.FileInfo // by index in local
-	state  hash.Hash           // see Tree.dirsState
-	mounts map[string]bool     // by name in the store
-	forms  map[string]string   // the names of the source that are not ASCII, by normalization form C
+	local    []tree.Local
+	unread   map[int]fs.FileInfo // by index in local
+	received int                 // the files that have receipts
+	state    hash.Hash           // see Tree.dirsState
+	mounts   map[string]bool     // by name in the store
+	forms    map[string]string   // the names of the source that are not ASCII, by normalization form C
 }
 
 // Examine lists the entries of the copy with the given names, their parents, and everything below them. It does not
@@ -163,7 +164,11 @@ func (x *examination) describeFile(l *tree.Local, info fs.FileInfo) {
 	l.Size = info.Size()
 	l.ModTime = framing.FileTime(info.ModTime())
 	l.Owner = x.Keeper.Owner(full)
-	if e := x.source.Get(l.Name); l.Owner != tree.Own {
+	if l.Owner != tree.User {
+		x.received++
+	}
+	if l.Owner != tree.Own {
+		e := x.source.Get(l.Name)
 		mayBeEqual := e != nil && e.Kind.HasContent() && e.Size == l.Size
 		if (l.Owner == tree.User && !mayBeEqual) || !x.Keeper.MayCompare(full) {
 			l.IsModified = l.Owner != tree.User
@@ -251,6 +256,9 @@ func (x *examination) addGone(tops []string) {
 	names := tops
 	if slices.Contains(tops, "") {
 		names = x.Receipts.Names(strings.TrimPrefix(x.Top+"/", "/"))
+		if len(names) == x.received {
+			return
+		}
 		for i, full := range names {
 			names[i], _ = tree.Below(x.Top, full)
 		}

@@ -121,9 +121,22 @@ func (d *Digests) forgetUnsure() {
 func (d *Digests) keepOnly(l tree.Listing) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	before := len(d.records)
-	maps.DeleteFunc(d.records, func(name string, _ digestRecord) bool { return l.Get(name) == nil })
+	before, listed := len(d.records), 0
+	for i := range l {
+		if l[i].Kind.HasContent() && !l[i].IsLink() { // Each of those has a record.
+			listed++
+		}
+	}
+	if listed != before {
+		maps.DeleteFunc(d.records, func(name string, _ digestRecord) bool { return l.Get(name) == nil })
+	}
 	d.isUnsaved = d.isUnsaved || len(d.records) < before
+}
+
+func (d *Digests) count() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.records)
 }
 
 // Save stores the digests, unless they are unchanged. It does not create their directory.

@@ -51,6 +51,7 @@ func (s *Source) list(ctx context.Context, tops []string) (tree.Listing, error) 
 	c := &scan{Source: s, ctx: ctx, dir: dir}
 	var old tree.Listing
 	if slices.Contains(tops, "") {
+		c.found = make(tree.Listing, 0, s.Digests.count()*5/4) // with room for the directories
 		err = c.addDir("")
 	} else {
 		old = s.last.Listing
@@ -165,18 +166,18 @@ func (c *scan) addDir(name string) error {
 	if err != nil {
 		return err
 	}
-	choose := c.Select(name)
+	slices.SortFunc(infos, filestore.ByName) // The whole listing is then nearly in order.
+	choose, at := c.Select(name), len(c.found)
+	c.found = append(c.found, entryOf(name, tree.Dir, before))
 	for _, info := range infos {
 		if c.ctx.Err() != nil || (c.MaxEntries > 0 && len(c.found) > 2*c.MaxEntries) {
 			break
 		}
 		c.add(tree.Join(name, info.Name()), info, choose)
 	}
-	e := entryOf(name, tree.Dir, before)
 	if after, err := dir.Stat(); err == nil {
-		narrow(&e, after)
+		narrow(&c.found[at], after)
 	}
-	c.found = append(c.found, e)
 	return nil
 }
 

@@ -180,3 +180,22 @@ func TestFilesThatNeverSettleAreCopied(t *testing.T) {
 		})
 	}
 }
+
+// Root may track a directory to which others can write.
+func TestTheStateOfASourceIsNotWrittenThroughLinks(t *testing.T) {
+	t.Parallel()
+	for pattern, code := range map[string]int{".filemq": 1, ".filemq/id": 1, ".filemq/digests-*": 0} {
+		src, dst, outside := t.TempDir(), t.TempDir(), t.TempDir()
+		hosttest.WriteFiles(t, src, "a")
+		hosttest.WriteFiles(t, outside, "file")
+		wantMirror(t, src, dst, "", 0, "a=a")
+		path, target := check.Must(filepath.Glob(src + "/" + pattern))[0], outside+"/file"
+		if pattern == ".filemq" {
+			target = outside
+		}
+		check.NoError(t, os.RemoveAll(path))
+		hosttest.Symlink(t, target, path)
+		wantMirror(t, src, dst, "", code, "a=a")
+		check.Equal(t, "what "+pattern+" leads to", hosttest.Tree(t, outside), "file=file")
+	}
+}

@@ -21,13 +21,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 
-// The state of "zyre track" in its directories.
+// The state of "zyre track" in the formats.StoreDir of its directories.
 const (
 	// idName is in the source, unless that is not written. Only the copies that are marked with its ID are deleted, so
 	// another disk at the same path deletes nothing.
-	idName = formats.StoreDir + "/id"
+	idName = "id"
 	// digestsName is in the source with the ID appended or, with --mirror, in the destination.
-	digestsName = formats.StoreDir + "/digests"
+	digestsName = "digests"
 )
 
 // maxNamedSkips is how many skipped entries are logged by name.
@@ -57,15 +57,15 @@ func (t *Mirror) openSource(log *slog.Logger, dst *trackedCopy) (*trackedSource,
 	case t.Prune:
 		whole, _ := filepath.Abs(t.Source) // Without a working directory, nothing is copied either.
 		s.tag = tree.Tag(whole)
-		digests = filepath.Join(t.Dest, digestsName)
+		digests = filepath.Join(t.Dest, formats.StoreDir, digestsName)
 	case !t.ReadOnly:
 		id, err := sourceID(t.Source)
 		if err != nil {
-			return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", disk.Explain(t.Source, err))
+			return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", err)
 		}
 		s.tag = "s" + id
 		s.wasSeen = wasInJournal(t.Source)
-		digests = filepath.Join(t.Source, digestsName+"-"+id)
+		digests = filepath.Join(t.Source, formats.StoreDir, digestsName+"-"+id)
 	}
 	s.Source = &mirror.Source{
 		Dir: t.Source, Exclude: t.Exclude.Patterns(), Digests: mirror.LoadDigests(digests, t.Source), Log: log, MayBeEmpty: !t.Prune,
@@ -93,21 +93,28 @@ func (t *Mirror) openSource(log *slog.Logger, dst *trackedCopy) (*trackedSource,
 	return s, nil
 }
 
-// sourceID returns the ID of a source, and creates one if it has none.
-func sourceID(dir string) (string, error) {
+// sourceID returns the ID of a source, and creates one if it has none. It follows no link out of the state directory.
+func sourceID(source string) (string, error) {
+	dir := filepath.Join(source, formats.StoreDir)
+	if err := disk.Mkdir(disk.OS, dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return "", disk.Explain(source, err)
+	}
+	if info, err := os.Lstat(dir); err == nil && !info.IsDir() {
+		return "", fmt.Errorf("%s is not a directory", dir)
+	}
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return "", err
+		return "", disk.Explain(dir, err)
 	}
 	defer root.Close() // Its files are closed.
-	if info, err := root.Lstat(idName); err == nil && info.Mode().IsRegular() && info.Size() == tree.TagSize {
+	switch info, err := root.Lstat(idName); {
+	case err == nil && !info.Mode().IsRegular():
+		return "", fmt.Errorf("%s is not a regular file", filepath.Join(dir, idName))
+	case err == nil && info.Size() == tree.TagSize:
 		id, err := root.ReadFile(idName)
-		return tree.Tag(string(id)), err
+		return tree.Tag(string(id)), disk.Explain(filepath.Join(dir, idName), err)
 	}
-	if err := disk.Mkdir(root, formats.StoreDir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return "", err
-	}
-	_ = root.WriteFile(formats.StoreDir+"/.gitignore", []byte("*\n"), 0o600) // After an error, git merely lists our state.
+	_ = root.WriteFile(".gitignore", []byte("*\n"), 0o600) // After an error, git merely lists our state.
 	id := tree.Tag(rand.Text())
 	return tree.Tag(id), disk.Replace(root, idName, 0o600, func(w io.Writer) error {
 		_, err := io.WriteString(w, id)

@@ -245,7 +245,7 @@ func (t *Tree) Flush(created []string) error {
 		names = append(names, slices.DeleteFunc(t.dirs, func(dir string) bool { return t.Store.flushed.has(path.Dir(dir)) })...)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !t.Store.files.isDirectory(path.Dir(name)) }) // The round has removed it.
-	err := cmp.Or(t.Store.AwaitFlushed(names...), t.Receipts.Flush(), t.Store.Moved())
+	err := cmp.Or(t.Store.AwaitFlushed(names...), t.Receipts.Flush(), t.Store.ownedDirs.Sync(), t.Store.Moved())
 	if err == nil && isWhole && isNew {
 		_ = root.WriteFile(flushedName, t.dirsState, ownerFileBits) // Without it, the next run flushes them again.
 	}

@@ -111,5 +111,5 @@ func (r *Round) whyBlocked(pair tree.Pair) error {
 	case r.policy.InTheWay == tree.Keep && r.Tree.IsSenders:
 		return errors.New("files that the mirror cannot delete are in the way: move them elsewhere, or use zyre receive --overwrite, which moves your own files aside")
 	}
-	return errors.New("files that the mirror cannot delete are in the way: move them elsewhere")
+	return errors.New("files that the mirror cannot delete are in the way: move them elsewhere, and unmount any disk there")
 }

@@ -3,8 +3,10 @@ package mirror
 import (
 	"bytes"
 	"encoding/binary"
+	"io"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -48,7 +50,10 @@ type digestRecord struct {
 func LoadDigests(path, dir string) *Digests {
 	dir, _ = filepath.Abs(dir) // Without a working directory, it cannot be read either.
 	d := &Digests{path: path, prefix: dir + string(filepath.Separator)}
-	rest, _ := disk.ReadFile(path) // Without it, the files are read.
+	var rest []byte
+	if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
+		rest, _ = os.ReadFile(path) // Without it, the files are read.
+	}
 	rest, hasHeader := bytes.CutPrefix(rest, headerFrame())
 	d.records = make(map[string]digestRecord, len(rest)/(2*recordSize)) // A path is about as long as a record.
 	for body, ok := appendfile.ParseFrame(rest); hasHeader && ok && len(body) > recordSize; body, ok = appendfile.ParseFrame(rest) {
@@ -145,7 +150,15 @@ func (d *Digests) Save() error {
 	if frames == nil {
 		return nil
 	}
-	return disk.SaveBytes(d.path, 0o600, frames)
+	dir, err := os.OpenRoot(filepath.Dir(d.path)) // Whoever can write to a source must not redirect this with a link.
+	if err != nil {
+		return err
+	}
+	defer dir.Close() // Its files are closed.
+	return disk.Replace(dir, filepath.Base(d.path), 0o600, func(w io.Writer) error {
+		_, err := w.Write(frames)
+		return err
+	})
 }
 
 func (d *Digests) takeUnsaved() (frames []byte) {

@@ -5,9 +5,12 @@ package powercut
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // If this fails, the other tests prove nothing.
@@ -85,6 +88,40 @@ func TestAFileThatWasNotSentIsFlushedToo(t *testing.T) {
 	c.cutPower(receiver)
 	if got := c.read("card/inbox/tree/sub/file"); got != "text" {
 		t.Errorf("the inbox has %q", got)
+	}
+}
+
+// The kinds of change follow each other, so each run also depends on the receipts of the one before.
+func TestAMirrorIsSaved(t *testing.T) {
+	for name, command := range map[string]string{
+		"track":          "zyre track tree card/inbox/tree --archive --once",
+		"track --mirror": "zyre track tree card/inbox/tree --mirror --once",
+		"publish":        "zyre publish tree --mirror --expect lamp",
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newLab(t).card("card", onlyWhatIsFlushed)
+			c.write("tree/a/b/file", "first")
+			c.write("tree/other", "second")
+			for _, change := range []string{
+				"true", "mkdir -p tree/empty/inner", "mv tree/a tree/renamed", "cp tree/other tree/renamed/b/file",
+				"chmod 640 tree/other", "chmod 750 tree/renamed", "rmdir tree/empty/inner", "rm -r tree/renamed", "ln -sf empty tree/other",
+			} {
+				var running []*hosttest.Process
+				if name == "publish" {
+					running = append(running, c.start("zyre receive card/inbox --archive --json --name lamp", "READY"))
+				}
+				c.run(change)
+				c.run(command)
+				list := func(dir string) string {
+					lines := strings.Fields(c.run("find " + dir + " -name .filemq -prune -o -printf %P:%M\\n"))
+					return hosttest.Tree(t, c.path(dir)) + fmt.Sprint(slices.Sorted(slices.Values(lines)))
+				}
+				c.cutPower(running...)
+				if got, want := list("card/inbox/tree"), list("tree"); got != want {
+					t.Fatalf("after %s, the copy is %s, want %s", change, got, want)
+				}
+			}
+		})
 	}
 }
 

@@ -43,18 +43,18 @@ func TestAnInterruptedJobSucceedsIfItsCopyIsComplete(t *testing.T) {
 	}
 }
 
-// trackVerdicts contains the exit code of an incomplete copy for each value of --for.
-var trackVerdicts = map[string]int{"0s": cli.ExitOK, "1h": cli.ExitFailure}
-
+// Only a run with a time limit promises a copy, so only that one continues.
 func TestTrackInterruptedBeforeItsScan(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for limit, want := range trackVerdicts {
-		out := clitest.NewOutput()
-		if code := clitest.Run(ctx, []string{"track", t.TempDir(), t.TempDir(), "--for", limit}, nil, out, out); code != want {
-			t.Errorf("--for %s: exit code %d, want %d\n%s", limit, code, want, out)
+	for limit, want := range map[string]string{"0s": "", "1h": "file=file"} {
+		src, dst, out := t.TempDir(), t.TempDir(), clitest.NewOutput()
+		hosttest.WriteFiles(t, src, "file")
+		if code := clitest.Run(ctx, []string{"track", src, dst, "--for", limit}, nil, out, out); code != cli.ExitOK {
+			t.Errorf("--for %s: exit code %d\n%s", limit, code, out)
 		}
+		check.Equal(t, "the copy with --for "+limit, hosttest.Tree(t, dst), want)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestTrackInterruptedWithoutItsSource(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot move an open directory")
 	}
-	for limit, want := range trackVerdicts {
+	for limit, want := range map[string]int{"0s": cli.ExitOK, "1h": cli.ExitFailure} {
 		src := t.TempDir()
 		r := clitest.Start(t, nil, "track", src, t.TempDir(), "--for", limit)
 		r.Want("READY")

@@ -51,7 +51,7 @@ func TestAMirrorMovesNoMountPointAside(t *testing.T) {
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
 	printed := string(check.Must(cmd.CombinedOutput()))
-	if !strings.Contains(printed, "a mount point is in the way") || !strings.Contains(printed, "exit code 1, mine") {
+	if !strings.Contains(printed, "unmount any disk there") || !strings.Contains(printed, "exit code 1, mine") {
 		t.Errorf("the commands have printed:\n%s", printed)
 	}
 }

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -81,15 +83,14 @@ func TestStoredInboxUpdatesItsLinksAndHiddenFiles(t *testing.T) {
 	})
 }
 
-// markTag returns how a mark refers to a path. It does not call mirror.Tag, so that a change of that is noticed.
+// markTag returns how a mark refers to a path. It does not call tree.Tag, so that a change of that is noticed.
 func markTag(path string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(path))) }
 
-// deleteFromMirror deletes a file of the sample's source. The marks in the receipts end with the mount point of
+// unpackMirror unpacks a source with its copies. The marks in the receipts end with the mount point of
 // that source, so it replaces the release's with the test's.
-func (s *sample) deleteFromMirror(dir, receipts string) (source string) {
+func (s *sample) unpackMirror(dir, receipts string) (source string) {
 	s.unpack(filepath.Dir(dir))
 	wantLastRecord[fileguard.Receipt](s, receipts)
-	s.check(os.Remove(s.path(dir + "/deleted")))
 	source = check.Must(filepath.EvalSymlinks(s.path(dir)))
 	mounts := string(check.Must(os.ReadFile("/proc/self/mounts")))
 	point := source
@@ -101,15 +102,78 @@ func (s *sample) deleteFromMirror(dir, receipts string) (source string) {
 	return source
 }
 
-// Without its mark, the copy of the deleted file would stay.
+// recordedSource matches how 0.10.0 recorded the source of a mirror: by its path as it was given, and without links.
+var recordedSource = regexp.MustCompile(`"directory":"\w+ \w+"`)
+
+// moveRecordedSource makes an inbox expect its mirror from the test's path, if its release has recorded one.
+func (s *sample) moveRecordedSource(inbox, source string) {
+	records, tag := inbox+"/.publications-1", transfer.PathTag(source)
+	s.write(records, recordedSource.ReplaceAllString(s.read(records), `"directory":"`+tag+" "+tag+`"`))
+}
+
+// wantNothingSent checks the output of a command that should only have compared or deleted.
+func (s *sample) wantNothingSent(output string) {
+	s.Helper()
+	if strings.Contains(output, `"type":"SENT"`) || strings.Contains(output, `"type":"DELIVERED"`) {
+		s.Errorf("content was sent:\n%s", output)
+	}
+}
+
+// wantNothingAside checks that the copies were recognized, because a first round only moves the others aside.
+func (s *sample) wantNothingAside(dir string) {
+	s.Helper()
+	check.Equal(s.T, "the directory aside", hosttest.Mode(s.path(dir+"/.filemq/aside")), hosttest.Gone)
+}
+
+// Without its receipt, the copy of the deleted file would stay.
+func TestStoredCopyOfTrackNeedsNoContent(t *testing.T) {
+	t.Parallel()
+	for name, flag := range map[string]string{"plain": "--archive=false", "mirror": "--mirror"} {
+		t.Run(name, func(t *testing.T) {
+			eachSample(t, func(s *sample) {
+				s.unpack("photos", "mirror")
+				s.write("mirror/own", "mine")
+				s.check(os.Remove(s.path("photos/edited"))) // No run of this release has seen it.
+				s.wantNothingSent(s.run("", "track", s.path("photos"), s.path("mirror"), flag, "--once"))
+				check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("mirror")), "own=mine same=first\n")
+				aside := check.Must(filepath.Glob(s.path("mirror/.filemq/aside/*/edited")))
+				check.Equal(s.T, "the copy that no mirror has seen is aside", len(aside) == 1, name == "mirror")
+			})
+		})
+	}
+}
+
+// The copies from --archive become those of the mirror.
+func TestStoredInboxBecomesAMirrorWithoutContent(t *testing.T) {
+	eachInOwnProcess(t, archivesWith(t, "tree/inbox"), func(s *sample) {
+		s.unpack("tree")
+		s.check(os.Rename(s.path("tree/config"), s.path("tree/.config")))
+		hosttest.SetHome(s, s.path("tree"))
+		s.start(nil, "receive", s.path("tree/inbox"), "--archive", "--name", "nas")
+		publish := s.inMesh("publish", s.path("tree/app"), "--mirror", "--expect", "nas", "--name", "desk", "--wait", "1m")
+		s.wantNothingSent(s.run("", publish...))
+		s.check(os.Remove(s.path("tree/app/moved")))
+		s.write("tree/app/.env", "second")
+		s.run("", publish...)
+		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("tree/inbox/app")), ".env=second kept->plain plain=first\n")
+		s.wantNothingAside("tree/inbox")
+	})
+}
+
 func TestStoredMarksLetTrackDelete(t *testing.T) {
 	t.Parallel()
 	const receipts = "mirrors/copy/.filemq/receipts"
 	eachSampleWith(t, receipts, func(s *sample) {
-		source := s.deleteFromMirror("mirrors/site", receipts)
+		source := s.unpackMirror("mirrors/site", receipts)
+		s.check(os.Remove(source + "/deleted"))
+		track := []string{"track", source, s.path("mirrors/copy"), "--mirror", "--once"}
+		if _, _, stderr := clitest.Execute(s.T, "", track...); !strings.Contains(stderr, "nothing was changed") {
+			s.Errorf("a source at another path is not refused:\n%s", stderr)
+		}
 		s.replace(receipts, markTag(s.home()+"/mirrors/site"), markTag(source))
-		s.run("", "track", source, s.path("mirrors/copy"), "--mirror", "--once")
+		s.wantNothingSent(s.run("", track...))
 		check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("mirrors/copy")), "kept=kept\n")
+		s.wantNothingAside("mirrors/copy")
 	})
 }
 
@@ -117,12 +181,15 @@ func TestStoredMarksLetPublishDelete(t *testing.T) {
 	t.Parallel()
 	const receipts = "mirrors/inbox/.senders"
 	eachSampleWith(t, receipts, func(s *sample) {
-		source := s.deleteFromMirror("mirrors/site", receipts)
+		source := s.unpackMirror("mirrors/site", receipts)
+		s.moveRecordedSource("mirrors/inbox", source)
+		s.check(os.Remove(source + "/deleted"))
 		s.unpack("secret")
 		secret := "--secret-file=" + s.path("secret")
 		s.start(nil, "receive", s.path("mirrors/inbox"), "--archive", "--name", "nas", secret)
-		s.run("", s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")...)
+		s.wantNothingSent(s.run("", s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")...))
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("mirrors/inbox/site")), "kept=kept\n")
+		s.wantNothingAside("mirrors/inbox")
 	})
 }
 
@@ -131,7 +198,9 @@ func TestStoredAdoptionStaysWithItsSender(t *testing.T) {
 	t.Parallel()
 	const adoptions, receipts = "adoption/inbox/.filemq/adoptions", "adoption/inbox/.senders"
 	eachSampleWith(t, adoptions, func(s *sample) {
-		source := s.deleteFromMirror("adoption/data", receipts)
+		source := s.unpackMirror("adoption/data", receipts)
+		s.moveRecordedSource("adoption/inbox", source)
+		s.check(os.Remove(source + "/deleted"))
 		s.unpack("secret")
 		secret := "--secret-file=" + s.path("secret")
 		lastAdoption := func() []object {
@@ -145,11 +214,12 @@ func TestStoredAdoptionStaysWithItsSender(t *testing.T) {
 		}
 
 		s.run("", "keygen", s.path("other-key"))
-		if _, _, stderr := clitest.Execute(s.T, "", publish("other-key")...); !strings.Contains(stderr, "--adopt data") {
-			s.Errorf("the other sender is not told that the copies are not its own:\n%s", stderr)
+		if _, _, stderr := clitest.Execute(s.T, "", publish("other-key")...); !strings.Contains(stderr, "another sender mirrors that directory") {
+			s.Errorf("the other sender is not refused:\n%s", stderr)
 		}
-		s.wantSame(lastAdoption(), released)
-		s.run("", publish("adoption/key")...)
+		s.wantSame(lastAdoption(), released, "newest") // Only an unfinished adoption of that release needed it.
+		s.wantNothingSent(s.run("", publish("adoption/key")...))
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("adoption/inbox/data")), "kept=kept\n linked=linked\n own=own\n")
+		s.wantNothingAside("adoption/inbox")
 	})
 }

@@ -28,8 +28,12 @@ var pageRows = map[string]string{
 	"voter state":                    "voter, voter ID",
 	"roster directory":               "roster, roster owner, roster signing key, roster secret key, roster public key, unconfirmed members, invitations, member addresses",
 	"node ID, keys":                  "node ID, secret key, public key, publisher key, publisher ID, passphrase, keyring, known peers",
-	"file journal and partial files": "file journal, source journal, source journal in a mirror, partial file, ranges of a partial file",
+	"file journal and partial files": "file journal, source journal, partial file, ranges of a partial file",
 	"receipts":                       "senders, mirror receipts, mirror directories, chat receipts",
+	"the mirror of each":             "feeders",
+	"ID of a source":                 "source ID",
+	"cached digests":                 "digests in a source, digests in a mirror",
+	"cached listings":                "listings",
 	"adoptions":                      "adoptions",
 	"roll-out state":                 "accepted publications, results, ledger, roll-out progress, unfinished turns",
 	"fleet record":                   "fleet record",
@@ -55,7 +59,7 @@ var pageRows = map[string]string{
 // otherNames maps the names on the page that are not part of a row's path to that row.
 var otherNames = map[string]string{
 	"publish-N.id": "publisher ID", "NAME.lease": "voter", "NAME.lease.id": "voter ID", "FILE.lock": "lock", "plans": "fault plan",
-	"NAME-page.token": "page token", "log-page.token": "page token",
+	"NAME-page.token": "page token", "log-page.token": "page token", "digests-TAG": "digests in a source",
 }
 
 // notStored lists the names on the page that need no row.
@@ -63,7 +67,8 @@ var notStored = map[string]string{
 	"~/.config/zyre":          "it is a directory",
 	"NAME.recovering":         "it exists only during a box's recovery, whose own tests interrupt it",
 	".filemq/flushed":         "it is only compared with a digest, and any other content causes a flush",
-	"~/.cache/zyre/digests-1": "it is a cache, which the tests of publish damage and the mirror model removes",
+	"~/.cache/zyre/digests-1": "it is a cache, which the tests of package mirror damage and the mirror model removes",
+	".filemq/source":          "nothing reads it",
 	"NAME.error":              "only a message reads it",
 	"NAME.new":                "nothing reads it, and the next replacement removes it",
 	".zyre-incomplete/":       "a run never reads what an earlier one has left there",

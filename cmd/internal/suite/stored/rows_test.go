@@ -26,6 +26,11 @@ var (
 		newer: rebuilds, unreadable: refuses, missing: rebuilds, truncated: rebuilds, zeroTailed: rebuilds,
 		linked: works, dangling: refuses, readOnly: works, usedByRoot: works,
 	}
+	// cached files only save time.
+	cached = results{
+		unreadable: rebuilds, missing: rebuilds, truncated: rebuilds, zeroTailed: rebuilds,
+		linked: rebuilds, dangling: rebuilds, readOnly: works, usedByRoot: works,
+	}
 )
 
 func allRows() []*row { return slices.Concat(storeRows, keyRows, fileRows, chatRows, toolRows) }
@@ -120,7 +125,7 @@ var fileRows = []*row{
 		policy: derived, except: inJournal,
 	},
 	{
-		name: "source journal", scene: trackScene, file: "src/.filemq/journal", all: "kept 5 ", upgrade: newerAfter("filemq dirstore "),
+		name: "source journal", scene: serverScene, file: "src/.filemq/journal", all: "kept 5 ", upgrade: newerAfter("filemq dirstore "),
 		policy: derived, except: inJournal,
 	},
 	{
@@ -146,7 +151,11 @@ var fileRows = []*row{
 		policy: recovered, except: results{linked: refuses, readOnly: works},
 	},
 	{name: "mirror receipts", scene: trackScene, file: "d/.filemq/receipts", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},
-	{name: "source journal in a mirror", scene: mirrorScene, file: "d/.filemq/source", all: "kept 4 ", policy: derived, except: inJournal},
+	{name: "source ID", scene: deletionScene(""), file: "src/.filemq/id", all: "kept 4 ", policy: derived, except: results{linked: refuses}},
+	{name: "digests in a source", scene: deletionScene(""), file: "src/.filemq/digests-*", all: "kept 4 ", policy: cached},
+	{name: "digests in a mirror", scene: deletionScene("--mirror"), file: "d/.filemq/digests", all: "kept 4 ", policy: cached},
+	{name: "listings", scene: listingScene, file: "d/.filemq/listings/*", all: "identical", policy: cached},
+	{name: "feeders", scene: adoptionScene, file: "d/.filemq/mirrors", all: "adopted 0 again", part: "adopted 0 again", policy: recovered, except: inJournal},
 	{name: "mirror directories", scene: trackScene, file: "d/.filemq/directories", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},
 
 	{

@@ -211,9 +211,23 @@ var adoptionScene = &scene{
 		s.run("zyre publish a b c --mirror --expect lamp --wait 60s")
 	},
 	use: func(s *session) {
+		s.run("echo new | tee a/$$ >d/a/$$") // Only another adoption takes this file.
 		s.start("receive d --archive --adopt a --adopt b --adopt c --name lamp --json")
 		s.run(`said=$(zyre publish a b c --mirror --expect lamp --wait 60s) && echo adopted $(echo "$said" | grep -c ADOPTED) again`)
 	},
+}
+
+var listingScene = &scene{
+	write: func(s *session) {
+		s.run(fiveDirectories)
+		mirrorSource(s)
+	},
+	use: mirrorSource,
+}
+
+func mirrorSource(s *session) {
+	s.start("receive d --archive --name lamp --json")
+	s.run("zyre publish src --mirror --expect lamp --wait 60s && diff -r src d/src && echo identical")
 }
 
 // The released sample has 40 bytes of a file of 100.
@@ -228,22 +242,37 @@ var partScene = &scene{
 	},
 }
 
+// serveSource ends once the client has all changes, because deletions are published before a later file.
+func serveSource(s *session) {
+	s.start("filemq server --publish src:/ --bind tcp://127.0.0.1:$PORT --quiet 20ms --json")
+	s.start("filemq client --connect tcp://127.0.0.1:$PORT --subscribe / --inbox d --json")
+	s.run("echo last >src/z$$ && until [ -e d/z$$ ]; do sleep 0.1; done && echo kept $(find d -name file | wc -l) copies")
+}
+
+var serverScene = &scene{
+	write: func(s *session) {
+		s.run(fiveDirectories)
+		serveSource(s)
+	},
+	use: serveSource,
+}
+
 // Mounting needs root, so the list of mount points is written here. The copies survive if it is used.
 var mountScene = &scene{
 	write: func(s *session) {
-		trackScene.write(s)
+		serverScene.write(s)
 		s.stop()
 		s.run("rm -r src/d src/e && printf 'd\\ne\\n/end\\n' >src/.filemq/mounts")
 	},
-	use: func(s *session) {
-		s.run("zyre track src d --for 1ms && echo kept $(find d -name file | wc -l) copies")
-	},
+	use: serveSource,
 }
+
+const fiveDirectories = "mkdir src && for f in a b c d e; do mkdir src/$f && echo 1 >src/$f/file; done"
 
 // An update keeps the old file beside the new one if its receipt shows that it was modified.
 var trackScene = &scene{
 	write: func(s *session) {
-		s.run("mkdir src && for f in a b c d e; do mkdir src/$f && echo 1 >src/$f/file; done")
+		s.run(fiveDirectories)
 		s.startUntil("track src d --json", `(?s)(DELIVERED.*){5}`)
 	},
 	use: func(s *session) {
@@ -254,14 +283,16 @@ var trackScene = &scene{
 	},
 }
 
-var mirrorScene = &scene{
-	write: func(s *session) {
-		s.run("mkdir src && for f in a b c d e; do echo 1 >src/$f; done && zyre track src d --mirror --once")
-	},
-	use: func(s *session) {
-		// The scene is copied to another path, which counts as another source until a run has seen its files.
-		s.run("zyre track src d --mirror --once && rm -f src/e && zyre track src d --mirror --once && echo kept $(ls d | wc -l) copies")
-	},
+// deletionScene returns a scene in which track deletes one of five copies.
+func deletionScene(flag string) *scene {
+	track := "zyre track src d --once " + flag
+	return &scene{
+		write: func(s *session) { s.run(fiveDirectories + " && " + track) },
+		use: func(s *session) {
+			// The scene is copied to another path, which counts as another source until a run has seen its files.
+			s.run(track + " && rm -rf src/e && " + track + " && echo kept $(ls d | wc -l) copies")
+		},
+	}
 }
 
 // publisherScene returns a scene on a secure mesh. Without --cert, the publisher has a stored key. With --to, it

@@ -28,26 +28,28 @@ type applier struct {
 	*Round
 	session *Session
 	plan    *tree.Plan
-	ctxErr  func() error // of the round
 
 	mu           sync.Mutex
-	pending      map[string]string   // guarded by mu, like all below and Round.summary; the next Session.pending
-	isHeld       map[string]bool     // the directories that still contain something that was to go
-	results      []Result            // not reported yet
+	pending      map[string]string // guarded by mu, like all below and Round.summary; the next Session.pending
+	isHeld       map[string]bool   // the directories that still contain something that was to go
+	results      []Result          // not reported yet
+	reported     time.Time
 	created      []string            // empty directories
 	readers      map[string]int      // for each copy, the puts that read it, and have not succeeded
 	pinned       map[string]*os.File // the copies that are read after they have lost their names
 	removed      map[*tree.Local]bool
-	progressed   time.Time  // see noteProgress
-	hasLeftovers bool       // a copy that the source lacks stays for now
-	isLastTry    bool       // the deletions have been made
-	again        []tree.Put // those that may succeed after the deletions
+	spent        map[string]tree.Removal // in the last try, the files that make room once no put reads them
+	progressed   time.Time               // see noteProgress
+	canceled     error                   // of any change
+	hasLeftovers bool                    // a copy that the source lacks stays for now
+	isLastTry    bool                    // the deletions have been made
+	again        []tree.Put              // those that may succeed after the deletions
 }
 
 // apply performs a plan for some entries of the source, and remembers in s what is left.
 func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source tree.Listing) error {
 	a := &applier{
-		Round: r, session: s, plan: plan, ctxErr: ctx.Err, pending: map[string]string{},
+		Round: r, session: s, plan: plan, pending: map[string]string{},
 		isHeld: map[string]bool{}, readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
 	}
 	defer a.unpin()
@@ -62,10 +64,10 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 		}
 	})
 	err := a.store(ctx)
-	if err == nil {
+	if err = cmp.Or(err, a.canceled); err == nil {
 		a.removeSurplus(ctx)
 		a.open(ctx)
-		err = cmp.Or(ctx.Err(), r.Tree.Flush(a.created))
+		err = cmp.Or(ctx.Err(), a.canceled, r.Tree.Flush(a.created))
 	}
 	a.flushResults()
 	if err != nil {
@@ -129,12 +131,16 @@ var errWaiting = errors.New("it keeps changing")
 
 // end records that an entry has failed, unless err is nil. The user hears of each reason once.
 func (a *applier) end(e *tree.Entry, err error) {
-	if err == nil || (errors.Is(err, context.Canceled) && a.ctxErr() != nil) {
+	if err == nil {
 		return
 	}
 	result := Result{Name: e.Name, Outcome: Failed, Reason: err.Error()}
 	a.mu.Lock()
 	switch isStale := errors.Is(err, filemq.ErrContent) || errors.Is(err, filemq.ErrChanged); {
+	case errors.Is(err, context.Canceled): // That is no fault of the entry, but the round is incomplete.
+		a.canceled = err
+		a.mu.Unlock()
+		return
 	case errors.Is(err, errWaiting) || (isStale && e.Kind != tree.File):
 		result = Result{Name: e.Name, Outcome: Waiting}
 		a.summary.Waiting++
@@ -149,7 +155,7 @@ func (a *applier) end(e *tree.Entry, err error) {
 	}
 	a.pending[e.Name] = result.Reason
 	if len(a.pending) <= maxReportedFailures {
-		a.results = append(a.results, result)
+		a.addResult(result)
 	}
 	a.mu.Unlock()
 	if result.Reason != "" && result.Reason != a.session.pending[e.Name] {
@@ -159,31 +165,20 @@ func (a *applier) end(e *tree.Entry, err error) {
 	}
 }
 
-// keepReporting reports the new results at intervals until stop is called, so that no write waits for the sender.
-func (a *applier) keepReporting() (stop func()) {
-	const interval = 100 * time.Millisecond
-	stopped := make(chan struct{})
-	go func() {
-		for {
-			select {
-			case <-time.After(interval):
-				a.flushResults()
-			case stopped <- struct{}{}:
-				return
-			}
-		}
-	}()
-	return func() { <-stopped }
+// addResult reports a result soon. The caller must hold mu.
+func (a *applier) addResult(result Result) {
+	const maxDelay = 100 * time.Millisecond
+	if a.results = append(a.results, result); len(a.results) >= maxBatch || time.Since(a.reported) > maxDelay {
+		a.flushResults()
+	}
 }
 
 func (a *applier) flushResults() {
-	a.mu.Lock()
-	results := a.results
-	a.results = nil
-	a.mu.Unlock()
-	for batch := range slices.Chunk(results, maxBatch) {
-		a.Report(Report{Results: batch})
+	if len(a.results) > 0 {
+		a.Report(Report{Results: a.results})
 	}
+	a.results = nil
+	a.reported = time.Now()
 }
 
 // hold keeps the directories of a name from gaining permissions.

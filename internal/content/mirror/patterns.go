@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"encoding/json"
-	"math"
 	"path"
 	"slices"
 	"strings"
@@ -48,21 +47,11 @@ func (all Patterns) Cover(name string, isDir bool) bool {
 	return false
 }
 
-// maxExpansions limits the patterns of a peer once their braces are expanded, and so the time to match a name.
-const maxExpansions = 10_000
-
-// areValid reports whether the patterns of a peer are well-formed, and few enough.
+// areValid reports whether the patterns of a peer are well-formed.
 func (all Patterns) areValid() bool {
-	expansions := 0.0
-	for _, p := range all {
-		// There are the most if all braces have equally many alternatives.
-		braces, commas := float64(max(1, strings.Count(p.Glob, "{"))), float64(strings.Count(p.Glob, ","))
-		expansions += math.Pow(1+commas/braces, braces)
-		if expansions > maxExpansions || !doublestar.ValidatePattern(p.Glob) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(all, func(p Pattern) bool {
+		return strings.Count(p.Glob, ",") > MaxAlternatives || !doublestar.ValidatePattern(p.Glob)
+	})
 }
 
 // String returns the patterns as in tree.Feeder.Excludes.

@@ -46,7 +46,6 @@ func (a *applier) store(ctx context.Context) error {
 	if needs > 0 {
 		a.Report(Report{Needs: needs})
 	}
-	defer a.keepReporting()()
 	todo := a.reuse(ctx, a.plan.Put, false)
 	for _, r := range a.plan.Clear {
 		a.pin(r.Name)
@@ -55,13 +54,28 @@ func (a *applier) store(ctx context.Context) error {
 	if err := a.fetch(ctx, a.reuse(ctx, todo, true)); err != nil || len(a.again) == 0 {
 		return err
 	}
-	// These need the room or the names of what is to be deleted.
 	todo = a.again
 	a.again = nil
 	a.isLastTry = true
 	slices.SortFunc(todo, byName)
-	a.remove(ctx, slices.DeleteFunc(slices.Clone(a.plan.Delete), func(r tree.Removal) bool { return r.Kind == tree.Dir || a.readers[r.Name] > 0 }))
+	a.makeRoom(ctx, todo)
 	return a.fetch(ctx, a.reuse(ctx, todo, true))
+}
+
+// makeRoom deletes files early, for the puts that need their room or their names: those that the source lacks, and
+// those that the puts replace and whose content has moved. The ones that have yet to be read follow one by one.
+func (a *applier) makeRoom(ctx context.Context, puts []tree.Put) {
+	a.spent = map[string]tree.Removal{}
+	for _, r := range a.plan.Delete {
+		a.spent[r.Name] = r
+	}
+	for _, put := range puts {
+		if _, hasMoved := a.readers[put.Name]; hasMoved && !put.NeedsClear {
+			a.spent[put.Name] = tree.Removal{Local: put.Old, Action: tree.Delete}
+		}
+	}
+	isKept := func(r tree.Removal) bool { return r.Kind == tree.Dir || a.readers[r.Name] > 0 }
+	a.remove(ctx, slices.DeleteFunc(slices.Collect(maps.Values(a.spent)), isKept))
 }
 
 func byName(a, b tree.Put) int { return strings.Compare(a.Name, b.Name) }
@@ -104,6 +118,7 @@ func (a *applier) reuse(ctx context.Context, puts []tree.Put, isCleared bool) (r
 		if len(ready) == 0 && isCleared && len(a.again) == 0 {
 			for _, name := range a.cycles(waiting) {
 				a.pin(name)
+				delete(a.spent, name) // It is replaced before it is read.
 				release(name)
 			}
 		}
@@ -178,10 +193,8 @@ func (a *applier) copy(ctx context.Context, put tree.Put) (isUsable bool) {
 		_ = file.Close() // It was only read.
 	}
 	a.mu.Unlock()
-	if isFree && isUsable && a.isLastTry {
-		if i := slices.IndexFunc(a.plan.Delete, func(r tree.Removal) bool { return r.Name == put.From }); i >= 0 {
-			a.removeOne(ctx, a.plan.Delete[i])
-		}
+	if r, isSpent := a.spent[put.From]; isSpent && isFree && isUsable {
+		a.removeOne(ctx, r)
 	}
 	return isUsable
 }
@@ -315,8 +328,9 @@ func (a *applier) write(ctx context.Context, put tree.Put, offset int64, content
 		}
 		err = cmp.Or(err, ctx.Err())
 	}
-	if errors.Is(err, filemq.ErrChanged) {
-		return nil, errors.Join(err, part.Discard())
+	// What is cheap to write again must not keep room from the next file.
+	if isCheap := put.From != "" || put.Size < minPieces; errors.Is(err, filemq.ErrChanged) || (isCheap && errors.Is(err, filemq.ErrFull)) {
+		return nil, cmp.Or(err, part.Discard())
 	}
 	if err != nil {
 		return nil, cmp.Or(err, part.Close())
@@ -356,7 +370,7 @@ func (a *applier) finish(put tree.Put, had int64, err error) {
 		a.summary.Had++
 	default:
 		a.summary.Sent++
-		a.results = append(a.results, Result{Name: put.Name, Outcome: Stored, Had: had})
+		a.addResult(Result{Name: put.Name, Outcome: Stored, Had: had})
 	}
 	a.mu.Unlock()
 	switch {

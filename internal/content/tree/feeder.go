@@ -74,12 +74,14 @@ func RivalryIn(local []Local, policy *Policy) (worst Rivalry) {
 }
 
 // Loses reports whether a plan deletes, replaces or moves any file, now or once a file of the source has settled.
+// A stranded copy counts too, because to a source on another disk, every copy is one.
 func (p *Plan) Loses() bool {
 	hasFile := func(r Removal) bool { return r.Kind == File || r.Action != Delete }
 	replaces := func(put Put) bool { return put.Old != nil && put.Old.Kind == File }
 	willReplace := func(pair Pair) bool { return pair.Old != nil && pair.Old.Kind != Gone }
 	return slices.ContainsFunc(p.Clear, hasFile) || slices.ContainsFunc(p.Delete, hasFile) ||
-		slices.ContainsFunc(p.Put, replaces) || slices.ContainsFunc(p.Waiting, willReplace) || len(p.Needed) > 0
+		slices.ContainsFunc(p.Put, replaces) || slices.ContainsFunc(p.Waiting, willReplace) ||
+		len(p.Needed) > 0 || slices.ContainsFunc(p.Extra, (*Local).IsStranded)
 }
 
 // MayAdopt reports whether a source has the paths of at least half of the files in a directory. Hidden files count only

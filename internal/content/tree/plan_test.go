@@ -303,4 +303,5 @@ func TestTheEmptyDirectoriesOfAMissingDiskStay(t *testing.T) {
 	plan := NewPlan(Listing{dir(""), dir("disk")}, local, plainPolicy())
 	check.Equal(t, "the deletions", len(plan.Delete), 1)
 	check.Equal(t, "the deleted name", plan.Delete[0].Name, "old")
+	check.Equal(t, "another source would lose them", plan.Loses(), true)
 }

@@ -145,10 +145,7 @@ func TestALinkThatAppearsDuringARunIsNotFollowed(t *testing.T) {
 
 func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
 	const links = "f=y file->../private/f link->../private/f"
-	const mirrored = links + " new->../private/f sub->../private"
-	for flags, want := range map[string][2]string{
-		"": {"f=y file=x link=x sub/f=x", "f=y"}, "--archive": {links + " sub/f=x", links}, "--mirror": {mirrored, mirrored},
-	} {
+	for flags, want := range map[string][2]string{"": {"f=y file=x link=x", "f=y"}, "--archive": {links, links}} {
 		t.Run(flags, func(t *testing.T) {
 			playPublish(t, 1, func(t *testing.T, s *publishScene) {
 				s.writeTree()
@@ -159,9 +156,9 @@ func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				late := s.start("late", "receive DIR --archive")
 				time.Sleep(5 * time.Second)
-				nas.wantTree(t, want[0])
+				nas.wantTree(t, want[0]+" sub/f=x")
 				late.wantTree(t, want[1])
-				p.wantText(t, "leads outside", flags != "--mirror")
+				p.wantText(t, "leads outside", true)
 
 				s.remove("file")
 				s.write("file", "z")

@@ -3,7 +3,6 @@ package publish
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 
@@ -105,13 +104,9 @@ func (p *Job) noteChanging(out *transfer.Printer) {
 	}
 	if len(news) > 0 {
 		out.Clear()
-		warnOfChanging(p.Stderr, news...)
+		fmt.Fprintf(p.Stderr, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n",
+			transfer.ShortList(news))
 	}
-}
-
-// warnOfChanging reports that the command waits for files. The names must be escaped.
-func warnOfChanging(w io.Writer, names ...string) {
-	fmt.Fprintf(w, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n", transfer.ShortList(names))
 }
 
 // warnOfGrowth names the files whose size has changed during the run. A log can be stable for long enough to be
@@ -123,13 +118,8 @@ func (p *Job) warnOfGrowth() {
 			names = append(names, console.Escape(f.name))
 		}
 	}
-	warnOfGrown(p.Stderr, names...)
-}
-
-// warnOfGrown reports that files have changed since they were sent. The names must be escaped.
-func warnOfGrown(w io.Writer, names ...string) {
 	if len(names) > 0 {
-		lookup.Warn(w, transfer.ShortList(names)+" changed during this run, so the receivers may not have the latest version")
+		lookup.Warn(p.Stderr, transfer.ShortList(names)+" changed during this run, so the receivers may not have the latest version")
 	}
 }
 

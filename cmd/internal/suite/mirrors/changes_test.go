@@ -3,6 +3,7 @@
 package mirrors
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -153,6 +154,55 @@ func (w *world) rename(from, to string) {
 	}
 }
 
+// swap exchanges the names of two entries of the source.
+func (w *world) swap(a, b string) {
+	if within(a, b) || within(b, a) {
+		return
+	}
+	w.logf("source: swap %s and %s", a, b)
+	temporary := filepath.Join(w.home, "swapped")
+	check.NoError(w.t, os.Rename(filepath.Join(w.sourceDir, a), temporary))
+	check.NoError(w.t, os.Rename(filepath.Join(w.sourceDir, b), filepath.Join(w.sourceDir, a)))
+	check.NoError(w.t, os.Rename(temporary, filepath.Join(w.sourceDir, b)))
+	swapped := tree{}
+	for name, n := range w.source {
+		switch {
+		case within(name, a):
+			name = b + strings.TrimPrefix(name, a)
+		case within(name, b):
+			name = a + strings.TrimPrefix(name, b)
+		}
+		swapped[name] = n
+	}
+	w.source = swapped
+}
+
+// rotate does to a file of the source what logrotate does: it keeps two old versions.
+func (w *world) rotate(name string, n node) {
+	name = strings.TrimSuffix(strings.TrimSuffix(name, ".1"), ".2")
+	for _, move := range [][2]string{{name + ".1", name + ".2"}, {name, name + ".1"}} {
+		if _, exists := w.source[move[0]]; exists {
+			w.rename(move[0], move[1])
+		}
+	}
+	w.put(name, n)
+}
+
+// moveInSource renames a directory, swaps two names, or rotates a log.
+func (w *world) moveInSource() {
+	rng := w.sourceRand
+	files, dirs := filter(w.source, false), filter(w.source, true)
+	all := slices.Concat(files, files, dirs)
+	switch n := rng.IntN(3); {
+	case n == 0 && len(dirs) > 0:
+		w.rename(pick(rng, dirs), w.randomName(rng, w.source))
+	case n == 1 && len(all) > 0:
+		w.swap(pick(rng, all), pick(rng, all))
+	default:
+		w.rotate(cmp.Or(pick(rng, files), "log"), w.newFile(rng))
+	}
+}
+
 func (w *world) chmod(name string, mode fs.FileMode) {
 	w.simulation.awaitNewTimestamp()
 	w.source[name] = node{w.source[name].content, mode}
@@ -168,7 +218,9 @@ func (w *world) changeSource() {
 	fresh := w.randomName(rng, w.source)
 	theirs := pick(rng, w.userNames)
 	newFile, newDir := w.newEntry(rng), node{directory, pick(rng, dirModes)}
-	switch n := rng.IntN(16); {
+	switch n := rng.IntN(19); {
+	case n >= 16:
+		w.moveInSource()
 	case n < 2:
 		w.put(fresh, newDir)
 	case n == 2 && file != "":

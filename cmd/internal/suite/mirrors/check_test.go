@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -61,13 +62,30 @@ func (s *standing) runCheck() (listed map[string]map[string]string, exitCode int
 func (r *replica) misjudged(listed map[string]string, seen tree) (wrong []string) {
 	all := slices.Concat(names(r.source), names(seen), names(listed))
 	slices.Sort(all)
+	mayCount := false
 	for _, name := range slices.Compact(all) {
-		if allowed := r.differenceOf(name, seen); !slices.Contains(allowed, listed[name]) {
+		if name == "" { // It stands for the entries that are only counted.
+			continue
+		}
+		allowed := r.differenceOf(name, seen)
+		if _, isWanted := r.source[name]; !isWanted && listed[name] == "" {
+			mayCount = true
+			if r.made[seen[name].content] != nil && !r.isBelowFile(name) && listed[""] != "extra" {
+				wrong = append(wrong, name+" is neither listed nor counted")
+			}
+		}
+		if !slices.Contains(allowed, listed[name]) {
 			wrong = append(wrong, fmt.Sprintf("%s is listed as %q, want one of %q", name, listed[name], allowed))
 		}
 	}
+	if listed[""] != "" && (!mayCount || listed[""] != "extra") {
+		wrong = append(wrong, "the top directory is listed as "+listed[""])
+	}
 	return wrong
 }
+
+// isBelowFile reports whether the source has a file in place of a directory of name.
+func (r *replica) isBelowFile(name string) bool { return r.givesWay(path.Dir(name)) }
 
 // differenceOf returns the kinds of difference that a check may report for a name, where "" stands for none.
 func (r *replica) differenceOf(name string, seen tree) []string {
@@ -79,14 +97,7 @@ func (r *replica) differenceOf(name string, seen tree) []string {
 	case !isWanted && !exists:
 		return []string{""}
 	case !isWanted:
-		isUsers := func(other string) bool { return within(other, name) && r.made[seen[other].content] != nil }
-		if slices.ContainsFunc(names(seen), isUsers) {
-			return []string{""}
-		}
-		if mayBeUsers || slices.ContainsFunc(names(r.userDirs), func(dir string) bool { return within(dir, name) }) {
-			return []string{"", "to-delete"}
-		}
-		return []string{"to-delete"}
+		return r.surplusOf(name, seen, mayBeUsers)
 	case !exists:
 		return []string{"missing"}
 	case want.isDir() != has.isDir() || want.isLink() != has.isLink():
@@ -99,4 +110,29 @@ func (r *replica) differenceOf(name string, seen tree) []string {
 		return []string{"", "other-mode"}
 	}
 	return []string{"other-mode"}
+}
+
+// surplusOf is differenceOf for an entry that the source lacks.
+func (r *replica) surplusOf(name string, seen tree, mayBeUsers bool) (allowed []string) {
+	if work := r.made[seen[name].content]; work != nil && work.isEdit {
+		return []string{"", "extra"}
+	} else if work != nil {
+		return []string{""}
+	}
+	holds := func(isOne func(inner string) bool) bool {
+		return slices.ContainsFunc(names(seen), func(inner string) bool { return within(inner, name) && isOne(inner) })
+	}
+	if !r.isBelowFile(name) && holds(func(inner string) bool { return r.made[seen[inner].content] != nil }) {
+		return []string{""}
+	}
+	allowed = []string{"to-delete"}
+	isNeeded := func(inner string) bool { return r.isNeeded(inner, seen) }
+	isInObstacle := slices.ContainsFunc(names(r.source), func(top string) bool { return within(name, top) && r.isBlocked(top, seen) })
+	if mayBeUsers || isInObstacle || holds(func(inner string) bool { return r.userDirs[inner] || isNeeded(inner) }) {
+		allowed = append(allowed, "")
+	}
+	if isNeeded(name) {
+		allowed = append(allowed, "extra")
+	}
+	return allowed
 }

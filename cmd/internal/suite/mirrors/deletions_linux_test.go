@@ -3,6 +3,7 @@
 package mirrors
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -44,6 +46,8 @@ type sender struct {
 	*world
 	name  string
 	files tree // on both disks
+	// isGuest means that its mirror is refused, because the other sender has been first.
+	isGuest bool
 
 	// These apply to one run.
 	unknown  string // a directory that is unreadable or unmounted, or ""; "." for the whole source
@@ -52,6 +56,7 @@ type sender struct {
 
 func (w *world) playMirrors() {
 	ann, bob := w.newSender("ann"), w.newSender("bob")
+	bob.isGuest = true
 	for round, s := range []*sender{ann, bob, ann, ann, pick(w.runRand, []*sender{ann, bob}), ann} {
 		for range 4 {
 			s.change()
@@ -59,7 +64,12 @@ func (w *world) playMirrors() {
 		if round > 1 {
 			w.useCopy()
 		}
-		s.run(round > 1)
+		if s.isGuest {
+			s.runRefused()
+		}
+		if !s.isGuest || !w.isTrack { // To track, all copies are one sender's.
+			s.run(round > 1 && !s.isGuest)
+		}
 	}
 }
 
@@ -166,7 +176,7 @@ func (s *sender) chooseTrouble(h *host) (mustFail bool) {
 	return false
 }
 
-func (s *sender) launch(h host) *process {
+func (s *sender) launch(h host, flag string) *process {
 	args := []string{"track", s.name + "/src", "dst", "--once"}
 	if !s.isTrack {
 		s.startReceiver()
@@ -177,16 +187,31 @@ func (s *sender) launch(h host) *process {
 		args = append(args, "--exclude", s.excluded)
 	}
 	s.prepare = func(cmd *exec.Cmd) {
+		cmd.Env = append(cmd.Env, hosttest.HomeEnv(filepath.Join(s.home, s.name))...)
 		cmd.Env = append(cmd.Env, "XDG_CACHE_HOME="+filepath.Join(s.home, "cache"))
 		h.enclose(cmd)
 	}
 	defer func() { s.prepare = nil }()
-	return s.start(append(args, "--mirror")...)
+	return s.start(append(args, flag)...)
 }
 
-func (s *sender) run(hasTrouble bool) {
+func (s *sender) host() host {
 	src := filepath.Join(s.home, s.name, "src")
-	h := host{s.name, [][2]string{{s.path("."), src}, {s.path("disk"), src + "/disk"}}}
+	return host{s.name, [][2]string{{s.path("."), src}, {s.path("disk"), src + "/disk"}}}
+}
+
+// runRefused runs a mirror of a directory that another one feeds.
+func (s *sender) runRefused() {
+	before := s.read()
+	p := s.launch(s.host(), "--mirror")
+	s.await(p, nil)
+	check.Equal(s.t, "the exit code of a second mirror", p.exitCode, 1)
+	check.Equal(s.t, "a second mirror has left the copy unchanged", maps.Equal(s.read(), before), true)
+}
+
+// run runs the mirror or, for a guest, publish --archive.
+func (s *sender) run(hasTrouble bool) {
+	h := s.host()
 	s.unknown = ""
 	s.excluded = ""
 	mustFail := hasTrouble && s.chooseTrouble(&h)
@@ -195,7 +220,7 @@ func (s *sender) run(hasTrouble bool) {
 
 	before := s.read()
 	obstacles := s.obstaclesIn(before)
-	p := s.launch(h)
+	p := s.launch(h, map[bool]string{false: "--mirror", true: "--archive"}[s.isGuest])
 	isKilled := len(obstacles) > 0 || (hasTrouble && s.runRand.IntN(4) == 0)
 	if len(obstacles) > 0 { // The command would retry for a while.
 		select {
@@ -212,7 +237,9 @@ func (s *sender) run(hasTrouble bool) {
 	after := s.read()
 	s.reject("after a run", s.losses(before, after))
 	for _, name := range obstacles {
-		check.NoError(s.t, os.RemoveAll(filepath.Join(s.destDir, name)))
+		if err := os.RemoveAll(filepath.Join(s.destDir, name)); !errors.Is(err, syscall.ENOTDIR) {
+			check.NoError(s.t, err)
+		}
 	}
 	if !isKilled {
 		check.Equal(s.t, "the exit code", p.exitCode, map[bool]int{true: 1}[mustFail])
@@ -231,7 +258,7 @@ func (s *sender) mayRemove(name string, n node) bool {
 	if n.isDir() {
 		author = path.Base(name)
 	}
-	return strings.HasPrefix(author, s.name) && s.sees(name) && s.files[name].content != n.content
+	return strings.HasPrefix(author, s.name) && !strings.Contains(name, ".changed-") && s.sees(name) && s.files[name].content != n.content
 }
 
 // obstaclesIn returns the entries that must stay, although the source needs their place.
@@ -239,7 +266,8 @@ func (s *sender) obstaclesIn(dest tree) (obstacles []string) {
 	for name, n := range s.files {
 		for other, has := range dest {
 			isInTheWay := (other == name && has.content != n.content) || (!n.isDir() && strings.HasPrefix(other, name+"/"))
-			if isInTheWay && (s.sees(name) || name == s.unknown) && !s.mayRemove(other, has) {
+			isRenamed := s.isTrack && s.sees(other)
+			if isInTheWay && !isRenamed && (s.sees(name) || name == s.unknown) && !s.mayRemove(other, has) {
 				obstacles = append(obstacles, other)
 			}
 		}
@@ -250,14 +278,19 @@ func (s *sender) obstaclesIn(dest tree) (obstacles []string) {
 func (s *sender) losses(before, after tree) (wrong []string) {
 	for name, n := range before {
 		isKept := slices.ContainsFunc(names(after), func(now string) bool {
-			return (now == name || asideSuffix.ReplaceAllString(now, "") == name) && after[now].content == n.content
+			return isRenamed(name, now) && after[now].content == n.content
 		})
-		isUnused := name == "shared" && !s.files[name].isDir() // Its entries are checked themselves.
-		if !isKept && !isUnused && !s.mayRemove(name, n) {
+		// Without keys, all senders' directories count as one's. An empty one also gives way to a file.
+		isEmptied := n.isDir() && s.sees(name) && !s.files[name].isDir() && (!strings.HasPrefix(path.Base(name), "user") || s.hasFileAbove(name))
+		if !isKept && !isEmptied && !s.mayRemove(name, n) {
 			wrong = append(wrong, fmt.Sprintf("lost: %s, a %v", name, n))
 		}
 	}
 	return wrong
+}
+
+func (s *sender) hasFileAbove(name string) bool {
+	return slices.ContainsFunc(filter(s.files, false), func(file string) bool { return within(name, file) })
 }
 
 func (s *sender) differences(dest tree) (wrong []string) {
@@ -268,7 +301,7 @@ func (s *sender) differences(dest tree) (wrong []string) {
 	}
 	for name, n := range dest {
 		hasEntries := slices.ContainsFunc(names(dest), func(inner string) bool { return path.Dir(inner) == name })
-		if s.mayRemove(name, n) && !hasEntries {
+		if s.mayRemove(name, n) && !hasEntries && !s.isGuest {
 			wrong = append(wrong, fmt.Sprintf("not deleted: %s, a %v", name, n))
 		}
 	}

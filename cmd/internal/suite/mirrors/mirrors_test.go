@@ -145,13 +145,6 @@ func (w *world) reject(when string, wrong []string) {
 	}
 }
 
-// rejectRepairs ends the seed if a mirror has missed a change, other than on purpose. Its repair would hide that bug.
-func (w *world) rejectRepairs() {
-	if !w.simulation.hasLostChanges() && strings.Contains(w.steps.String(), transfer.Repairing) {
-		w.t.Fatal("a mirror has missed a change")
-	}
-}
-
 func (w *world) play() {
 	w.put(anchor, w.newFile(w.sourceRand))
 	for range 6 {
@@ -243,7 +236,6 @@ func (w *world) readDir(dir string) tree {
 
 // observe checks what the commands have done to the destination, and updates the model.
 func (w *world) observe(when string) {
-	w.rejectRepairs()
 	dest, wrong := w.explain(w.read())
 	w.reject(when, wrong)
 	check.Equal(w.t, when+", the files outside", w.statOutside(), w.outsideState)

@@ -149,14 +149,19 @@ func (m *model) userWrites(name string, n node) {
 
 var asideSuffix = regexp.MustCompile(`\.changed-\d+$`)
 
+// isRenamed reports whether now is name, or what track has renamed it or one of its directories to.
+func isRenamed(name, now string) bool {
+	was, is := strings.Split(name, "/"), strings.Split(now, "/")
+	return slices.EqualFunc(was, is, func(a, b string) bool { return a == b || a == asideSuffix.ReplaceAllString(b, "") })
+}
+
 // locate returns the name under which an entry of the user's is now, or "" if it is lost.
 func (m *model) locate(name string, seen tree) string {
 	want := m.dest[name].content
 	if m.isTrack {
 		for _, aside := range names(seen) {
 			_, isOld := m.dest[aside]
-			isRenamed := aside != name && asideSuffix.ReplaceAllString(aside, "") == name
-			if !isOld && isRenamed && seen[aside].content == want {
+			if !isOld && isRenamed(name, aside) && seen[aside].content == want {
 				return aside
 			}
 		}
@@ -165,6 +170,17 @@ func (m *model) locate(name string, seen tree) string {
 		return name
 	}
 	return ""
+}
+
+// wasOffered reports whether a command may have needed the place of a name, or of one of its directories.
+func (m *model) wasOffered(name string) bool {
+	isFile := func(content string) bool { return content != directory }
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		if slices.ContainsFunc(m.offered[dir], isFile) {
+			return true
+		}
+	}
+	return len(m.offered[name]) > 0
 }
 
 // explain assigns an owner to everything that is seen in the destination. It also returns the changes that no rule allows.
@@ -184,7 +200,7 @@ func (m *model) explain(seen tree) (dest map[string]entry, wrong []string) {
 			wrong = append(wrong, fmt.Sprintf("more accessible: %s, the user's %v, is now a %v", name, e.node, seen[at]))
 		case at == name:
 			dest[at] = entry{seen[at], e.owner, e.editsOf}
-		case len(m.offered[name]) == 0:
+		case !m.wasOffered(name):
 			wrong = append(wrong, fmt.Sprintf("renamed for no reason: %s, the user's %v", name, e.node))
 		default:
 			dest[at] = entry{seen[at], user, nil}
@@ -250,7 +266,7 @@ func (m *model) obstacles(dest map[string]entry) map[string][]string {
 		for _, other := range names(dest) {
 			e := dest[other]
 			isRight := other == name && e.content == n.content
-			isSetAside := other == name && m.isTrack && !e.isDir() && !n.isDir()
+			isSetAside := m.isTrack && !m.isExcluded(other)
 			isInTheWay := other == name || within(other, name) && !n.isDir()
 			if e.owner != command && isInTheWay && !isRight && !isSetAside {
 				found[name] = append(found[name], other)
@@ -278,12 +294,10 @@ func (m *model) missing(want tree, dest map[string]entry, growing string) (wrong
 		n := want[name]
 		e, exists := dest[name]
 		isCurrent := e.content == n.content || name == growing && !e.isDir() && strings.HasPrefix(e.content, n.content)
-		// track leaves a modified copy alone until its source changes.
-		isEdited := m.isTrack && !e.isDir() && slices.Contains(e.editsOf, n.content)
 		switch {
 		case !exists:
 			wrong = append(wrong, fmt.Sprintf("no copy: %s, a %v", name, n))
-		case !isCurrent && !isEdited:
+		case !isCurrent:
 			wrong = append(wrong, fmt.Sprintf("wrong copy: %s is %s %v, and the source has a %v", name, e.owner, e.node, n))
 		case m.preserve && e.owner == command && e.mode != m.copyMode(n):
 			wrong = append(wrong, fmt.Sprintf("wrong mode: %s is a %v, and the source has a %v", name, e.node, n))
@@ -310,4 +324,41 @@ func (m *model) behind(dest map[string]entry, deleted []string) []string {
 		}
 	}
 	return wrong
+}
+
+// holders returns the names in t that have the content of n.
+func holders(t tree, n node) []string {
+	return slices.DeleteFunc(names(t), func(name string) bool { return t[name].content != n.content })
+}
+
+// vanished describes the content that the source and the copy both had before a run, and that the copy now lacks.
+func vanished(source, before, after tree) (wrong []string) {
+	for name, n := range before {
+		isShared := !n.isDir() && n.hasLabel() && len(holders(source, n)) > 0
+		if isShared && len(holders(after, n)) == 0 && !mustGiveWay(source, before, name) {
+			wrong = append(wrong, fmt.Sprintf("vanished: %s, a %v, which the source has as %s", name, n, holders(source, n)))
+		}
+	}
+	return wrong
+}
+
+// mustGiveWay reports whether a copy may have to lose its name before its content has a new one: to another kind of
+// entry, or in a cycle of names, such as a swap. For that moment, the content is only in an open file.
+func mustGiveWay(source, dest tree, name string) bool {
+	for above := name; above != "."; above = path.Dir(above) {
+		if n, exists := source[above]; exists && n.isDir() == (above == name) {
+			return true
+		}
+	}
+	next := name
+	for range source {
+		from := holders(dest, source[next])
+		if len(from) == 0 || from[0] == next {
+			break
+		}
+		if next = from[0]; next == name {
+			return true
+		}
+	}
+	return false
 }

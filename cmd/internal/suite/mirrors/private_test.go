@@ -22,7 +22,7 @@ var openingCases = []struct {
 	command      string
 	keepsRunning bool
 	isRestarted  bool // It is not running while the source changes.
-	isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
+	isEdited     bool // The user has modified the copy of the secret, so it stays, and keeps the directory private.
 	isLinked     bool // A link, which is not copied, replaces the secret.
 }{
 	{command: "track src dst", keepsRunning: true},
@@ -94,6 +94,12 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 			if !c.keepsRunning || c.isRestarted {
 				sender = w.start(args...)
 			}
+			if c.isEdited {
+				w.await(sender, nil)
+				check.Equal(t, "the directory with the modified secret", mode("d"), "drwx------")
+				check.NoError(t, os.Remove(filepath.Join(w.destDir, secrets[0])))
+				sender = w.start(args...)
+			}
 			for deadline := time.Now().Add(*timeout); mode("d") != "drwxr-xr-x"; <-time.After(time.Millisecond) {
 				if time.Now().After(deadline) {
 					t.Fatal("the directory stays closed")
@@ -103,7 +109,7 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 				check.Equal(t, "the secret is exposed", w.exposes(filepath.Join(w.destDir, secrets[0])), false)
 				check.Eventually(t, "the secret is deleted", func() bool { return mode(secrets[0]) == hosttest.Gone })
 			} else {
-				check.Equal(t, "the secret is in the open directory", mode(secrets[0]) != hosttest.Gone, c.isEdited)
+				check.Equal(t, "the secret is in the open directory", mode(secrets[0]) != hosttest.Gone, false)
 				w.await(sender, nil)
 				check.Equal(t, "the exit code", sender.exitCode, 0)
 				check.Equal(t, "the private secret remains", slices.Contains(names(w.read()), secrets[1]), false)
@@ -113,6 +119,7 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 }
 
 // The same commands must close the old copy of a secret that was restricted or replaced, even if its update fails.
+// A mirror does so by keeping the directory private until the user has removed that copy.
 func TestADirectoryOpensOnlyAfterItsSecretsHaveClosed(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{
@@ -150,7 +157,16 @@ func TestADirectoryOpensOnlyAfterItsSecretsHaveClosed(t *testing.T) {
 			check.NoError(t, os.Chtimes(filepath.Join(w.home, "src/d/touched"), time.Time{}, time.Unix(1e9, 0)))
 			w.chmod("d", 0o755)
 			if !keepsRunning {
-				w.start(args...)
+				sender = w.start(args...)
+			}
+			if strings.HasPrefix(command, "publish src --mirror") {
+				check.Eventually(t, "the warning", func() bool { return strings.Contains(w.steps.String(), "src/d stays private") })
+				check.Equal(t, "the directory with the modified secret", hosttest.Mode(filepath.Join(w.destDir, "d")), "drwx------")
+				check.NoError(t, os.Remove(filepath.Join(w.destDir, "d/edited")))
+				if !keepsRunning {
+					w.await(sender, nil)
+					w.start(args...)
+				}
 			}
 			check.Eventually(t, "the public files are readable", func() bool {
 				if hosttest.Mode(filepath.Join(w.destDir, "d")) != "drwxr-xr-x" {

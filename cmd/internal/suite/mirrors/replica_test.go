@@ -111,12 +111,9 @@ func (r *replica) touch(top string, seen tree) {
 	}
 }
 
-// noteRestart notes that either end is restarted. track leaves a modified copy alone even then.
+// noteRestart notes that either end is restarted, so that everything must follow again.
 func (r *replica) noteRestart() {
-	seen := r.readDir(r.dir)
-	maps.DeleteFunc(r.touched, func(name, _ string) bool {
-		return (!r.isTrack || r.made[seen[name].content] == nil) && !r.simulation.isLossy()
-	})
+	clear(r.touched)
 	for _, w := range r.made {
 		isFile := func(n node) bool { return n.mode != 0 && !n.isDir() && !n.isLink() }
 		w.mayBeGone = w.mayBeGone || (r.receiver != nil && r.receiver.hasEnded() && (isFile(r.source[w.name]) || isFile(r.past[w.name])))
@@ -129,7 +126,7 @@ func (r *replica) isUsers(name string, seen tree) bool {
 
 // isBlocked reports whether something of the user's keeps an entry of the source from being copied.
 func (r *replica) isBlocked(name string, seen tree) bool {
-	if r.overwrite {
+	if r.overwrite || r.isTrack {
 		return false
 	}
 	return slices.ContainsFunc(names(seen), func(other string) bool {
@@ -137,7 +134,7 @@ func (r *replica) isBlocked(name string, seen tree) bool {
 		case !r.isUsers(other, seen):
 			return false
 		case other == name:
-			return want.isDir() != has.isDir() || (!want.isDir() && !r.isTrack)
+			return !want.isDir() || !has.isDir()
 		case within(name, other):
 			return !has.isDir()
 		default:
@@ -146,13 +143,27 @@ func (r *replica) isBlocked(name string, seen tree) bool {
 	})
 }
 
-func (r *replica) isSetAside(name string, seen tree) bool {
-	return asideSuffix.MatchString(name) && r.isUsers(name, seen)
+// isNeeded reports whether an entry has the content of a file that is blocked, so that it must stay for now.
+func (r *replica) isNeeded(name string, seen tree) bool {
+	return !seen[name].isDir() && slices.ContainsFunc(holders(r.source, seen[name]), func(wanted string) bool { return r.isBlocked(wanted, seen) })
+}
+
+// staysPrivate reports whether a directory has fewer permissions than its source, for a reason: it contains
+// something that is not the sender's copy of the source.
+func (r *replica) staysPrivate(dir string, seen tree) bool {
+	differs := func(name string) bool {
+		return name != dir && within(name, dir) && (seen[name].content != r.source[name].content || r.made[seen[name].content] != nil)
+	}
+	return seen[dir].isDir() && seen[dir].mode&^r.copyMode(r.source[dir]) == 0 && slices.ContainsFunc(names(seen), differs)
+}
+
+func (r *replica) isSetAside(name string) bool {
+	return strings.Contains(name, ".changed-")
 }
 
 func (r *replica) isTouched(name string) bool {
 	was, isTouched := r.touched[name]
-	return isTouched && (was == r.source[name].content || r.simulation.hasLostChanges()) // An audit leaves it alone.
+	return isTouched && was == r.source[name].content
 }
 
 // settled returns the entries whose state the model decides. The mode of a directory that may be the user's, or
@@ -165,7 +176,7 @@ func (r *replica) settled(seen tree) tree {
 		} else if r.isAdopted {
 			n.mode = r.copyMode(n) // An adopted file stays read-only, and keeps what the umask would withhold.
 		}
-		if !r.isTouched(name) && !r.isSetAside(name, seen) {
+		if !r.isTouched(name) && !r.isSetAside(name) {
 			settled[name] = n
 		}
 	}
@@ -178,19 +189,21 @@ func (r *replica) differences() (wrong []string) {
 	settled := r.settled(seen)
 	for _, name := range names(r.source) {
 		want := r.source[name]
-		isStuck := func(inner string) bool { return within(inner, name) && r.isBlocked(inner, seen) }
 		switch has, exists := settled[name]; {
 		case r.isTouched(name) || r.isBlocked(name, seen):
 		case !exists:
 			wrong = append(wrong, fmt.Sprintf("no copy: %s, a %v", name, want))
-		case has.isDir() && want.isDir() && slices.ContainsFunc(names(r.source), isStuck): // Its mode arrives with its files.
+		case want.isDir() && r.staysPrivate(name, seen):
 		case has.content != want.content || (has.mode != 0 && has.mode != r.copyMode(want)):
 			wrong = append(wrong, fmt.Sprintf("wrong copy: %s is a %v, and the source has a %v", name, has, want))
 		}
 	}
 	for _, name := range names(settled) {
 		_, isInSource := r.source[name]
-		mustStay := func(other string) bool { return within(other, name) && (r.isUsers(other, seen) || r.isTouched(other)) }
+		mustStay := func(other string) bool {
+			isObstacle := within(name, other) && r.source[other] != (node{}) && r.isBlocked(other, seen)
+			return isObstacle || (within(other, name) && (r.isUsers(other, seen) || r.isTouched(other) || r.isNeeded(other, seen)))
+		}
 		if !isInSource && !slices.ContainsFunc(names(seen), mustStay) {
 			wrong = append(wrong, fmt.Sprintf("not deleted: %s, a %v", name, seen[name]))
 		}

@@ -8,25 +8,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/signal"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// auditTime is long enough for a mirror to compare its copies after a change, and to begin a repair.
-const auditTime = 20 * time.Second
+// auditTime is long enough for a mirror to examine its whole copy.
+const auditTime = mirror.AuditInterval + 10*time.Second
 
 func TestStandingMirrorsMatchModelInVirtualTime(t *testing.T) {
 	// Package signal creates its channels on first use, which must happen outside a simulation.
@@ -50,9 +48,6 @@ func TestStandingMirrorsMatchModelInVirtualTime(t *testing.T) {
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 				w.t = t
 				w.simulation = &simulation{lan: lan}
-				if seed%2 == 1 {
-					w.simulation.losses = rand.New(rand.NewPCG(seed, 5))
-				}
 				(&standing{world: w}).play()
 			})
 		})
@@ -63,11 +58,6 @@ func TestStandingMirrorsMatchModelInVirtualTime(t *testing.T) {
 type simulation struct {
 	lan   *zyretest.LAN
 	hosts int
-
-	mu        sync.Mutex
-	losses    *rand.Rand // guarded by mu, like all below; nil if no change is to be lost
-	hasLost   bool
-	isStopped bool
 }
 
 // start runs a command on a host of its own. A kill closes its connections, but lets it finish its writes.
@@ -78,48 +68,19 @@ func (s *simulation) start(p *process, args []string, stdout, stderr io.Writer) 
 	s.hosts++
 	host := s.lan.Host(fmt.Sprint("host", s.hosts), func(ctx context.Context, _ string) error {
 		defer close(p.ended)
-		p.exitCode = clitest.Run(transfer.WithLoss(ctx, s.isLost), args, strings.NewReader(""), stdout, stderr)
+		p.exitCode = clitest.Run(ctx, args, strings.NewReader(""), stdout, stderr)
 		return nil
 	})
 	p.stop = host.Kill
 }
 
-func (s *simulation) isLost() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	isLost := s.losses != nil && !s.isStopped && s.losses.IntN(10) == 0
-	s.hasLost = s.hasLost || isLost
-	return isLost
-}
-
-func (s *simulation) isLossy() bool { return s != nil && s.losses != nil }
-
-func (s *simulation) stopLosing() {
-	if s != nil {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.isStopped = true
-	}
-}
-
-func (s *simulation) hasLostChanges() bool {
-	if s == nil {
-		return false
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.hasLost
-}
-
-// patience returns how long a copy may take to follow its source.
+// patience returns how long a copy may take to follow its source. In virtual time, that is less than the pause
+// between two full scans, which would hide a missed change.
 func (s *simulation) patience() time.Duration {
-	switch {
-	case s == nil:
+	if s == nil {
 		return *timeout
-	case s.hasLostChanges():
-		return 10 * time.Minute
 	}
-	return time.Minute
+	return 15 * time.Second
 }
 
 // awaitNewTimestamp waits for a tick of the kernel's clock, in real time. A virtual second is often shorter, so two

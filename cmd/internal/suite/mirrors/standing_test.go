@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -77,12 +78,14 @@ func (s *standing) play() {
 		if s.runRand.IntN(4) == 0 {
 			s.openPrivateDirectory()
 		}
+		if s.faultRand.IntN(4) == 0 {
+			s.renameDirectory()
+		}
 	}
 	if s.simulation != nil {
 		<-time.After(auditTime)
 		s.awaitReplicas()
 	}
-	s.rejectRepairs()
 	s.compareWithSingleRun()
 	if !s.isTrack {
 		s.compareWithCheck()
@@ -220,6 +223,27 @@ func (s *standing) openPrivateDirectory() {
 	})
 }
 
+// renameDirectory renames a directory that each copy has. Its files must always be under one of their names.
+func (s *standing) renameDirectory() {
+	from, to := "from-"+s.newLabel(), "to-"+s.newLabel()
+	s.put(from, node{directory, 0o755})
+	for _, name := range s.segments() {
+		s.put(path.Join(from, name), node{s.newLabel(), 0o644})
+	}
+	maps.Copy(s.past, s.source)
+	s.awaitSentinel()
+
+	s.rename(from, to)
+	maps.Copy(s.past, s.source)
+	s.awaitReplicas(func(r *replica) {
+		for _, name := range s.segments() { // The old name comes first, because a file moves from it.
+			if hosttest.Mode(filepath.Join(r.dir, from, name)) == hosttest.Gone && hosttest.Mode(filepath.Join(r.dir, to, name)) == hosttest.Gone {
+				s.t.Fatalf("in %s, %s is under neither name", r.name, path.Join(to, name))
+			}
+		}
+	})
+}
+
 func (s *standing) awaitSentinel() {
 	s.save(sentinel, node{s.newLabel(), 0o644})
 	s.awaitReplicas()
@@ -248,7 +272,6 @@ func (s *standing) awaitReplicas(checks ...func(*replica)) {
 // compareWithSingleRun checks that a single run changes only what the running commands were free to leave.
 func (s *standing) compareWithSingleRun() {
 	s.sender.kill()
-	s.simulation.stopLosing()
 	var before []tree
 	isBlocked := false
 	for _, r := range s.replicas {

@@ -54,12 +54,11 @@ func (b *inbox) isFree(name string) bool { return !b.owns(name) && b.senders.Mis
 // mayCompare reports whether the sender may learn if a file has some content. For a file that is not its
 // own, it must be able to publish that name without anyone's consent, and no other user may have planted the file.
 func (b *inbox) mayCompare(name string) bool {
-	if b.rights.check(name) != nil {
-		return false
-	}
-	if b.owns(name) {
-		return true
-	}
+	return b.rights.check(name) == nil && (b.owns(name) || b.isComparable(name))
+}
+
+// isComparable is mayCompare for a name that the sender may publish, but does not own.
+func (b *inbox) isComparable(name string) bool {
 	return b.ask == nil && !b.rights.isAttachment(name) && b.Conflict(name) == nil && !disk.IsPlanted(b.senders.Root(), name)
 }
 

@@ -29,7 +29,7 @@ var _ filestore.Inbox = inboxView{}
 
 // The reasons why an inbox takes no mirror.
 var (
-	errNoArchive = errors.New("it accepts no mirror: that needs zyre receive --archive")
+	errNoArchive = errors.New("--mirror needs zyre receive --archive")
 	errOldMirror = errtext.New("--mirror needs a release after 0.10.0 at both ends: upgrade zyre on the publisher", verdict.ErrFinal)
 )
 
@@ -54,7 +54,7 @@ func (v inboxView) OpenTree(ctx context.Context, from zyre.ID, key curve.Key, cl
 	if err = cmp.Or(err, c.in.Moved()); err != nil {
 		return nil, nil, nil, err
 	}
-	k := &keeper{inbox: c.inboxOf(c.rightsOf(&p))}
+	k := &keeper{inbox: c.inboxOf(c.rightsOf(&p)), reinstalls: claim.Reinstall}
 	k.rights.setClaim(cmp.Or(claim.Origin, "host "+claim.Host), claim.Force)
 	k.rights.publication = claim.Publication
 	k.groupDir = strings.TrimSuffix(name, claim.Top)
@@ -80,7 +80,8 @@ func (v inboxView) OpenTree(ctx context.Context, from zyre.ID, key curve.Key, cl
 // A keeper implements filestore.Keeper for a peer that publishes with --mirror.
 type keeper struct {
 	*inbox
-	origin filemq.Origin // where it serves pieces
+	origin     filemq.Origin // where it serves pieces
+	reinstalls bool          // see filestore.Claim
 }
 
 func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, error) {
@@ -163,10 +164,13 @@ func (k *keeper) Refusal(name string, isDir bool) error {
 	return r.refusal(name)
 }
 
-func (k *keeper) MayCompare(name string) bool { return k.mayCompare(name) }
+func (k *keeper) MayCompare(name string) bool {
+	// In a tree that is about to be adopted, that includes the hidden names.
+	return k.mayCompare(name) || (k.mirror.Adopt != nil && k.Refusal(name, false) == nil && k.isComparable(name))
+}
 
 func (k *keeper) IsInstalled(ctx context.Context, r fileguard.Receipt) bool {
-	return k.isInstalled(ctx, r)
+	return !k.reinstalls && k.isInstalled(ctx, r)
 }
 
 func (k *keeper) Receipt(name string) fileguard.Receipt { return k.receiptFor(name) }

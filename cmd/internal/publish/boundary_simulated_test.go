@@ -145,7 +145,10 @@ func TestALinkThatAppearsDuringARunIsNotFollowed(t *testing.T) {
 
 func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
 	const links = "f=y file->../private/f link->../private/f"
-	for flags, want := range map[string][2]string{"": {"f=y file=x link=x", "f=y"}, "--archive": {links, links}} {
+	const mirrored = links + " new->../private/f sub->../private"
+	for flags, want := range map[string][2]string{
+		"": {"f=y file=x link=x sub/f=x", "f=y"}, "--archive": {links + " sub/f=x", links}, "--mirror": {mirrored, mirrored},
+	} {
 		t.Run(flags, func(t *testing.T) {
 			playPublish(t, 1, func(t *testing.T, s *publishScene) {
 				s.writeTree()
@@ -156,9 +159,9 @@ func TestAStandingOfferFollowsNoNewLinkOutside(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				late := s.start("late", "receive DIR --archive")
 				time.Sleep(5 * time.Second)
-				nas.wantTree(t, want[0]+" sub/f=x")
+				nas.wantTree(t, want[0])
 				late.wantTree(t, want[1])
-				p.wantText(t, "leads outside", true)
+				p.wantText(t, "leads outside", flags != "--mirror")
 
 				s.remove("file")
 				s.write("file", "z")

@@ -10,13 +10,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
+// The reasons why a second mirror is refused.
+const (
+	anotherSender = "another sender mirrors that directory"
+	anotherSource = "the copy comes from another directory or machine"
+)
+
 func TestCheckListsWhatDiffersAndChangesNothing(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.writeMany(5)
 		s.write("old/f", "x")
 		s.write("kept/f", "x")
 		nas := s.start("nas", "receive DIR --archive")
-		s.start("before", "publish SRC --mirror --check").wantExit(t, 1, "  missing        run/\n", "  missing        run/f0\n")
+		s.start("before", "publish SRC --mirror --check").wantExit(t, 1, "  missing        run/f0\n")
 		check.Equal(t, "the copy", hosttest.Mode(filepath.Join(*nas.dir.Load(), "run")), hosttest.Gone)
 		s.start("first", "publish SRC --mirror").wantExit(t, 0)
 		s.start("equal", "publish SRC --mirror --check").wantExit(t, 0, ": identical\n")
@@ -31,15 +37,17 @@ func TestCheckListsWhatDiffersAndChangesNothing(t *testing.T) {
 		s.write("f1", "edited")
 		s.write("f2/f", "x")
 		p := s.start("differing", "publish SRC --mirror --check")
-		p.wantExit(t, 1, `: 7 differences
+		p.wantExit(t, 1, `: 9 differences
   missing        run/f0
   other content  run/f1
   other type     run/f2/
   missing        run/f2/f
+  extra          run/f4
   to delete      run/kept/f
   to delete      run/old/
   to delete      run/old/f
-`, "keeping 1 leftover file that the source lacks (run/f4)", "differs from the source at nas")
+  extra          run/ has at least 1 that did not come from this sender
+`, "keeping run/f4, which the source lacks", "differs from the source at nas")
 		p.wantText(t, "private", false)
 		check.Equal(t, "the copies", nas.read("f1")+nas.read("old/f"), "1x")
 	})
@@ -64,17 +72,15 @@ func TestCheckFailsUnlessEveryReceiverThatCountsHasAnswered(t *testing.T) {
 	})
 }
 
-func TestCheckWarnsThatARunWouldRefuseAnotherSource(t *testing.T) {
+func TestCheckReportsThatARunWouldRefuseAnotherSource(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.writeMany(3)
 		s.write("../other/g", "x")
 		s.start("nas", "receive DIR --archive")
 		s.start("first", "publish SRC --mirror").wantExit(t, 0)
 		other := "publish " + filepath.Join(s.source, "../other") + " --as run --mirror --check"
-		s.start("a", other).wantExit(t, 1, "a run would change nothing")
-		forced := s.start("b", other+" --force")
-		forced.wantExit(t, 1, "to delete")
-		forced.wantText(t, "warning", false)
+		s.start("a", other).wantExit(t, 1, "was not checked: run: nothing was changed, because "+anotherSource)
+		s.start("b", other+" --force").wantExit(t, 1, "to delete", "a run would first hand run over")
 		s.start("c", strings.TrimSuffix(other, "--check")).wantExit(t, 1, "nothing was changed")
 	})
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
-const unownedWarning = "restart that receiver with --adopt tree"
+const unownedWarning = "restart that receiver with --adopt"
 
 // restart replaces the receiver with one that has --archive and these flags.
 func (l *mirrorLab) restart(flags string) {
@@ -118,13 +118,13 @@ func TestOnlyTheFirstPermittedMemberAdopts(t *testing.T) {
 	as := func(member string) string { return "--roster=" + r.Dir(member) }
 	l.restart(as("lab"))
 	l.wantWarnings(as("bob"), 0)
-	l.wantWarnings(as("ann"), 1)
+	l.publish("--mirror "+as("ann"), 1, anotherSender)
 	l.restart(as("lab") + " --adopt tree")
-	l.wantWarnings(as("eve")+" --exclude=b --exclude=d", 1)
+	l.publish("--mirror --exclude=b --exclude=d "+as("eve"), 1, anotherSender)
 	l.wantWarnings(as("ann"), 0)
 	check.Equal(t, "the receiver's report", l.receiver.Stderr.Await("ann has adopted tree"), true)
 	l.remove("b")
-	l.wantWarnings(as("bob"), 1)
+	l.publish("--mirror "+as("bob"), 1, anotherSender)
 	l.want("a=a b=b d/c=d/c")
 	l.wantWarnings(as("ann"), 0)
 	l.want("a=a d/c=d/c")
@@ -209,7 +209,7 @@ func TestAnOldReceiptDoesNotOpenTheUsersDirectory(t *testing.T) {
 	l.mirror("--expect=lab")
 	l.put(l.copy, "d/ d/c=mine")
 	l.restart("--adopt tree")
-	l.mirror("")
+	l.publish("--mirror", 1, "tree/d/c: the file was changed here")
 	check.Equal(t, "the directory", hosttest.Mode(l.copy+"/d"), "drwx------")
 }
 
@@ -241,11 +241,11 @@ func TestAReceiverLeavesTheSourceOnItsOwnHostAlone(t *testing.T) {
 func TestAnUnrelatedMirrorGetsNeitherTheTreeNorAFileIntoIt(t *testing.T) {
 	long.Only(t)
 	l := newMirrorLab(t, "--archive")
-	l.put(l.copy, "a=a mine=mine")
+	l.put(l.copy, "a=a mine=mine other=mine")
 	l.restart("--adopt tree --overwrite")
 	for _, flags := range []string{"", "--expect=lab", "--to=lab", "--force"} {
 		l.publish("--mirror "+flags, 1, "nothing was adopted")
-		l.want("a=a mine=mine")
+		l.want("a=a mine=mine other=mine")
 	}
 	check.NoError(t, os.Remove(l.copy+"/mine"))
 	l.publish("--mirror", 0, "ADOPTED   1 file")

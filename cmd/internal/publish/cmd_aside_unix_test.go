@@ -30,15 +30,25 @@ func (l *mirrorLab) put(dir, entries string) {
 	}
 }
 
-var asidePrefix = regexp.MustCompile(`[0-9-]+/tree/`)
+var asidePrefix = regexp.MustCompile(`[0-9-]+/(tree|run)/`)
+
+func wantAside(t *testing.T, inbox, want string) {
+	t.Helper()
+	got := ""
+	if dir := inbox + "/.filemq/aside"; hosttest.Mode(dir) != hosttest.Gone {
+		got = asidePrefix.ReplaceAllString(hosttest.Tree(t, dir), "")
+	}
+	check.Equal(t, "what was moved aside", got, want)
+}
 
 func (l *mirrorLab) wantAside(want string) {
 	l.Helper()
-	got := ""
-	if dir := filepath.Dir(l.copy) + "/.filemq/aside"; hosttest.Mode(dir) != hosttest.Gone {
-		got = asidePrefix.ReplaceAllString(hosttest.Tree(l.T, dir), "")
-	}
-	check.Equal(l, "what was moved aside", got, want)
+	wantAside(l.T, filepath.Dir(l.copy), want)
+}
+
+func (h *sceneHost) wantAside(t *testing.T, want string) {
+	t.Helper()
+	wantAside(t, *h.dir.Load(), want)
 }
 
 func TestAChangeOfTypeLosesNoEdit(t *testing.T) {
@@ -111,8 +121,7 @@ func TestOnlyEditsAreMovedOutOfTheUsersTree(t *testing.T) {
 	l.put(l.copy, "d/c=edit")
 	l.put(l.src, "d=file mine=file empty=file")
 	l.publish("--mirror --expect=lab", 1)
-	l.want("a=a b=b d=file mine/x=mine")
-	hosttest.WantDir(t, l.copy+"/empty")
+	l.want("a=a b=b d=file empty=file mine/x=mine")
 	l.wantAside("d/c=edit")
 }
 
@@ -137,14 +146,15 @@ func TestALateReceiverGetsNoDeletedDirectory(t *testing.T) {
 	clitest.WantEnd(t, p, p.Interrupt(), 0)
 }
 
-func TestNothingMovesForARefusedFile(t *testing.T) {
+func TestNothingIsLostForARefusedFile(t *testing.T) {
 	long.Only(t)
 	l := newMirrorLab(t, "--archive", "--overwrite", "--max-file=5")
 	l.publish("--mirror --expect=lab", 0)
 	l.put(l.copy, "d/notes=mine")
 	l.put(l.src, "d=too-large")
 	l.publish("--mirror --expect=lab", 1)
-	l.want("a=a b=b d/notes=mine")
+	l.want("a=a b=b")
+	l.wantAside("d/notes=mine")
 }
 
 func TestUnmarkedCopiesGiveWayBesideAnEdit(t *testing.T) {
@@ -157,17 +167,6 @@ func TestUnmarkedCopiesGiveWayBesideAnEdit(t *testing.T) {
 	l.publish("--mirror --expect=lab", 0, "1 deleted")
 	l.want("a=a b=b d->a")
 	l.wantAside("d/c=mine")
-	check.Eventually(t, "both copies are reported as retracted", func() bool { return strings.Count(l.receiver.Stdout.String(), `"RETRACTED"`) == 2 })
-}
-
-// Without security, such a file cannot be told from one that this host has sent under another node name.
-func TestAFileThatMayBeAnotherSendersIsMovedAside(t *testing.T) {
-	long.Only(t)
-	l := newMirrorLab(t, "--archive")
-	l.publish("--mirror --expect=lab", 0)
-	clitest.WantPublish(t, l.port, []string{l.src + "/a", "--as=tree/d/theirs", "--expect=lab"}, 0)
-	l.put(l.src, "d->a")
-	l.publish("--mirror --expect=lab", 0, "1 deleted")
-	l.want("a=a b=b d->a")
-	l.wantAside("d/theirs=a")
+	l.receiver.Want(`"RETRACTED"`)
+	check.Equal(t, "the edit is reported", l.receiver.Stderr.Await("moved a file aside"), true)
 }

@@ -57,12 +57,12 @@ func TestCheckForeseesAnAdoption(t *testing.T) {
 	hosttest.Chmod(t, l.copy+"/a", 0o644)
 	l.publish("--mirror --check", 0, unownedWarning)
 	l.restart("--adopt tree")
-	l.publish("--mirror --check", 1, "waiting to be adopted", "1 difference\n  other mode     tree/a\n")
+	l.publish("--mirror --check", 1, "a run would first hand tree over", "1 difference\n  other mode     tree/a\n")
 	l.publish("--mirror", 0, "ADOPTED   3 files")
 	l.publish("--mirror --check", 0)
 
 	hosttest.WriteFile(t, l.copy+"/b", "edited")
-	l.publish("--mirror --check", 1, "a run does not replace 1 file")
+	l.publish("--mirror --check", 1, "a run cannot store tree/b")
 }
 
 func TestCheckComparesASourceThatIsAlsoTheReceiversTree(t *testing.T) {

@@ -46,19 +46,20 @@ func (l *mirrorLab) want(tree string) {
 	check.Equal(l, "the copy", hosttest.Tree(l.T, l.copy), tree)
 }
 
-func TestMirrorDeletesOnlyWhatItHasSeen(t *testing.T) {
+func TestMirrorSetsAsideOnlyWhatItHasNotSeen(t *testing.T) {
 	l := newMirrorLab(t, "--archive")
 	l.publish("--archive", 0)
 	l.remove("b")
-	l.publish("--mirror", 0, "0 deleted", "keeping 1 leftover file that the source lacks (tree/b)")
+	l.publish("--mirror", 0, "1 deleted")
 	l.remove("d")
 	l.publish("--mirror --json", 0, `"deleted_files":1`)
-	l.want("a=a b=b")
+	l.want("a=a")
+	l.wantAside("b=b")
 	hosttest.AwaitMode(t, l.copy+"/d", hosttest.Gone)
 	l.remove("a")
 	hosttest.Mkdir(t, l.src+"/lost+found", 0o700)
 	l.publish("--mirror", 1, "is empty, so --mirror deletes nothing")
-	l.want("a=a b=b")
+	l.want("a=a")
 }
 
 func TestMirrorNeedsTheReceiversConsent(t *testing.T) {
@@ -66,9 +67,7 @@ func TestMirrorNeedsTheReceiversConsent(t *testing.T) {
 	l := newMirrorLab(t)
 	for _, flag := range []string{"", "--expect=lab", "--to=lab"} {
 		l.publish("--mirror "+flag, 1, "--mirror needs zyre receive --archive")
-		l.want("a=a b=b d/c=d/c")
-		l.remove("b")
-		check.NoError(t, os.Remove(l.copy+"/d/c"))
+		check.Equal(t, "the copy", hosttest.Mode(l.copy), hosttest.Gone)
 	}
 }
 
@@ -83,7 +82,7 @@ func TestMirrorOfACopyInUse(t *testing.T) {
 	}
 	l.remove("b")
 	l.publish("--archive --expect=lab --exclude=d --exclude=out", 1, "did not come from this sender")
-	l.publish("--mirror --expect=lab", 0, "keeping 1 leftover file")
+	l.publish("--mirror --expect=lab", 0, "keeping tree/b, which the source lacks")
 	l.remove("same")
 	l.publish("--mirror --expect=lab", 0)
 	l.want("a=a b=mine d/c=d/c new=new out/x=out/x same=same")
@@ -92,20 +91,6 @@ func TestMirrorOfACopyInUse(t *testing.T) {
 	for _, path := range aside {
 		clitest.WantFile(t, path, "mine")
 	}
-}
-
-func TestMirrorLeavesAnotherKeysCopies(t *testing.T) {
-	long.Only(t)
-	l := newMirrorLab(t, "--archive", "--overwrite", "--allow=any")
-	l.publish("--mirror --allow=any", 0)
-	key := t.TempDir() + "/other"
-	clitest.Execute(t, "", "keygen", key)
-	l.publish("--mirror --allow=any --cert="+key, 0)
-	l.remove("b", "d")
-	hosttest.WriteFiles(t, l.src, "local")
-	hosttest.WriteFile(t, l.copy+"/local", "mine")
-	l.publish("--mirror --allow=any --expect=lab --cert="+key, 1)
-	l.want("a=a b=b d/c=d/c local=mine")
 }
 
 // The sender knows the digests of all these files, so only the comparison can find what differs.

@@ -30,7 +30,6 @@ const forever = math.MaxInt64 / 4
 // Every other file is offered in a service call, which returns when the peer has it.
 type direct struct {
 	*Job
-	node          *zyre.Node
 	mesh          *service.Mesh
 	out           *transfer.Printer  // used only by run
 	lines         chan func()        // print to out, or use the list of files
@@ -52,19 +51,14 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, ou
 	opt := p.contentOptions(m.Node())
 	opt.Unlisted = true
 	opt.Logger = log
-	d := &direct{Job: p, node: m.Node(), mesh: m, out: out, log: log}
+	p.node = m.Node()
+	d := &direct{Job: p, mesh: m, out: out, log: log}
 	d.lines = make(chan func())
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
-	return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		publisher, err := p.newPublisher(m, c)
-		if err != nil {
-			return err
-		}
-		defer publisher.Close()
-		out.LabelOf = publisher.LabelOf
+	return p.withPublisher(ctx, m, opt, out, func(ctx context.Context, publisher *rollout.Publisher, events <-chan content.Event) error {
 		d.results = rollout.NewOne(m, publisher)
-		if err := p.publish(c, p.Stderr, log); err != nil {
+		if err := p.publish(p.content, p.Stderr, log); err != nil {
 			return err
 		}
 		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
@@ -73,7 +67,7 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, ou
 
 // run returns when the peer has received all files, or has rejected one.
 func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
-	d.out.Linef("%s %-9s %s will be sent to %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.To))
+	d.printReady(d.out)
 	if err := d.out.Flush(); err != nil {
 		return err
 	}
@@ -133,6 +127,10 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			return d.arrived(&peer)
 		}
 	}
+}
+
+func (p *Job) printReady(out *transfer.Printer) {
+	out.Linef("%s %-9s %s will be sent to %s", out.Clock(), "READY", console.Escape(p.title()), console.Escape(p.To))
 }
 
 // arrived prints the summary once the peer has all files.

@@ -3,6 +3,7 @@ package publish
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 
@@ -104,9 +105,13 @@ func (p *Job) noteChanging(out *transfer.Printer) {
 	}
 	if len(news) > 0 {
 		out.Clear()
-		fmt.Fprintf(p.Stderr, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n",
-			transfer.ShortList(news))
+		warnOfChanging(p.Stderr, news...)
 	}
+}
+
+// warnOfChanging reports that the command waits for files. The names must be escaped.
+func warnOfChanging(w io.Writer, names ...string) {
+	fmt.Fprintf(w, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n", transfer.ShortList(names))
 }
 
 // warnOfGrowth names the files whose size has changed during the run. A log can be stable for long enough to be
@@ -118,8 +123,13 @@ func (p *Job) warnOfGrowth() {
 			names = append(names, console.Escape(f.name))
 		}
 	}
+	warnOfGrown(p.Stderr, names...)
+}
+
+// warnOfGrown reports that files have changed since they were sent. The names must be escaped.
+func warnOfGrown(w io.Writer, names ...string) {
 	if len(names) > 0 {
-		lookup.Warn(p.Stderr, transfer.ShortList(names)+" changed during this run, so the receivers may not have the latest version")
+		lookup.Warn(w, transfer.ShortList(names)+" changed during this run, so the receivers may not have the latest version")
 	}
 }
 

@@ -72,9 +72,9 @@ type Job struct {
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
-	node       *zyre.Node       // set by Run
+	node       *zyre.Node       // set by Run, RunTo and RunMirror
 	awaited    awaited
-	content    *content.Content // set by publish
+	content    *content.Content // set by withPublisher
 	results    verdict.Wait     // for the receivers to store the files
 	sources    sources
 	isChanging map[string]bool // the names that noteChanging has reported
@@ -116,15 +116,10 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 	}
 	opt := p.contentOptions(node)
 	p.tracker.Watch(&opt)
-	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		publisher, err := p.newPublisher(m, c)
-		if err != nil {
-			return err
-		}
-		defer publisher.Close()
-		out.LabelOf = publisher.LabelOf
+	return p.withPublisher(ctx, m, opt, out, func(ctx context.Context, publisher *rollout.Publisher, events <-chan content.Event) error {
+		c := p.content
 		stopHolding := p.holdEvents(events)
-		err = p.publish(c, p.Stderr, p.Logger)
+		err := p.publish(c, p.Stderr, p.Logger)
 		if stopHolding(); err != nil {
 			return err
 		}
@@ -161,8 +156,10 @@ func (p *Job) holdEvents(events <-chan content.Event) (stop func()) {
 	return func() { <-stopped }
 }
 
-// newPublisher returns the publisher that numbers the files of c.
-func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
+// withPublisher sets the job's content, and calls work with the publisher that numbers its files.
+func (p *Job) withPublisher(ctx context.Context, m *service.Mesh, opt content.Options, out *transfer.Printer,
+	work func(context.Context, *rollout.Publisher, <-chan content.Event) error,
+) error {
 	how := rollout.Publishing{
 		Stay: p.Stay, Force: p.Force || p.Mirror, TakesOver: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger,
 		Resumes: p.Resumes,
@@ -172,12 +169,21 @@ func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publis
 		for _, f := range p.files {
 			source, err := filepath.Abs(p.absolute(f.path))
 			if err != nil {
-				return nil, err
+				return err
 			}
 			how.Sources[f.name] = source
 		}
 	}
-	return rollout.NewPublisher(m, c, how)
+	return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		p.content = c
+		publisher, err := rollout.NewPublisher(m, c, how)
+		if err != nil {
+			return err
+		}
+		defer publisher.Close()
+		out.LabelOf = publisher.LabelOf
+		return work(ctx, publisher, events)
+	})
 }
 
 // The intervals between progress checks: during transfers, and while idle.
@@ -203,7 +209,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 	defer out.Batch(events)(&err)
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
-	state := publicationState{wait: p.newWait(node, c)}
+	state := publicationState{wait: p.newWait(c)}
 	p.results = verdict.Wait{Began: time.Now(), Patience: p.Wait, Discovery: peerwait.Overtime(p.Wait), AnyGroup: len(p.Groups) > 1}
 	for i := range p.held {
 		if err := p.noteEvent(&state, &p.held[i], out); err != nil {

@@ -23,28 +23,28 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/zyre/access"
-	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A mirrorRun is one run of "publish --mirror". mirror_tree.go lists the sources, mirror_peer.go runs the rounds of
-// each receiver, and mirror_result.go decides the result.
+// A mirrorRun is one run of "publish --mirror". This file finds the receivers, mirror_tree.go lists the sources,
+// mirror_peer.go and mirror_round.go run the rounds of each receiver, and mirror_result.go decides the result.
 type mirrorRun struct {
 	*Job
 	mesh      *service.Mesh
 	sender    *mirror.Sender
 	publisher *rollout.Publisher
-	request   mirror.Request // what all rounds have in common
+	request   mirror.Request          // what all rounds have in common
+	stop      context.CancelCauseFunc // ends the run; the cause is console.ErrStop unless it has failed
 	work      sync.WaitGroup
-	woken     chan struct{} // has a signal when serve has something to do
 
-	mu         sync.Mutex
-	out        *transfer.Printer // guarded by mu, like all below, Job.left, and the results in peers
-	peers      []*mirrorPeer
-	departures int // of receivers without a result
-	files      int // in all sources, as of their last scans
+	mu      sync.Mutex
+	out     *transfer.Printer // guarded by mu, like all below and the Job's left, deleted and tracker
+	peers   map[engine.Identity]*mirrorPeer
+	wait    *lookup.Wait // for receivers that have not appeared, or have left; nil once it is over
+	version int          // counts the changes of the sources
+	sent    int          // files, to all receivers
+	needs   int64        // bytes that the receivers have lacked since all were last idle
 }
 
 // RunMirror makes the copies of all receivers equal to the sources. With Options.Stay, it keeps them so until ctx is
@@ -52,7 +52,7 @@ type mirrorRun struct {
 func (p *Job) RunMirror(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	p.node = m.Node()
 	p.links.guard = hooks.Guard(p.node)
-	r := &mirrorRun{Job: p, mesh: m, out: out, woken: make(chan struct{}, 1)}
+	r := &mirrorRun{Job: p, mesh: m, out: out, peers: map[engine.Identity]*mirrorPeer{}}
 	if p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Role: p.Role, Stay: p.Stay, Logger: p.Logger}); err != nil {
 		return err
 	}
@@ -63,43 +63,39 @@ func (p *Job) RunMirror(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch
 	opt := content.Options{Logger: p.Logger}
 	hooks.Of(&opt).OpenMirrored = r.sender.Open
 	hooks.Of(&opt).ServeOnly = r.sender.IsServing
-	return transfer.WithContent(ctx, p.node, opt, func(ctx context.Context, c *content.Content, _ <-chan content.Event) error {
-		p.content = c
-		if r.publisher, err = p.newPublisher(m, c); err != nil {
-			return err
-		}
-		defer r.publisher.Close()
+	return p.withPublisher(ctx, m, opt, out, func(ctx context.Context, publisher *rollout.Publisher, _ <-chan content.Event) error {
+		r.publisher = publisher
 		host, _ := os.Hostname() // Hosts without a name count as one.
 		r.request = mirror.Request{
 			Run: rand.Text(), Stays: p.Stay, Force: p.Force, IsCheck: p.Check, IsPrivate: p.To != "",
-			Host: tree.Tag(host), Origin: rollout.Origin(ctx, "", p.Logger), Port: hooks.Of(c).PiecesPort(),
+			Host: tree.Tag(host), Origin: rollout.Origin(ctx, "", p.Logger), Port: hooks.Of(p.content).PiecesPort(),
 		}
 		return p.guard(ctx, mtu, p.node, r.run)
 	})
 }
 
 func (r *mirrorRun) run(ctx context.Context) error {
-	running, cancel := context.WithCancel(ctx)
-	defer cancel()
+	running, stop := context.WithCancelCause(ctx)
+	r.stop = stop
 	err := r.scanSources(running)
 	if err == nil {
+		r.work.Go(func() { r.showProgress(running) })
 		err = r.serve(running)
 	}
-	cancel()
+	stop(cmp.Or(err, console.ErrStop))
 	r.work.Wait()
 	for _, t := range r.trees {
 		t.Close()
 	}
 	r.out.Clear()
-	switch {
+	switch err := context.Cause(running); {
 	case ctx.Err() != nil && r.Stay:
 		return r.printVerdicts(r.out, r.verdicts(), false)
 	case ctx.Err() != nil && r.Check:
 		return errors.New("stopped before all copies were checked")
 	case ctx.Err() != nil && !r.hasSucceeded():
-		stop := fmt.Errorf("stopped before %s reached every receiver; run the command again to resume", r.title())
-		return errors.Join(stop, r.printVerdicts(r.out, r.verdicts(), false))
-	case ctx.Err() == nil && err != nil:
+		return errors.Join(r.errStopped(), r.printVerdicts(r.out, r.verdicts(), false))
+	case ctx.Err() == nil && !errors.Is(err, console.ErrStop):
 		return err
 	case r.Check:
 		return errors.Join(r.judgeChecks(), r.out.Flush())
@@ -107,142 +103,67 @@ func (r *mirrorRun) run(ctx context.Context) error {
 	return r.judge()
 }
 
-// scanSources lists the sources or, with --stay, begins to follow them.
-func (r *mirrorRun) scanSources(ctx context.Context) error {
-	for _, t := range r.trees {
-		_ = r.links.guard.CheckOwn(ctx, access.Publish, t.name+"/*") // It waits for a newer roster if this one denies that.
-		if r.Check {
-			t.Digests.Distrust()
-		}
-		if !r.Stay {
-			if _, err := r.scan(ctx, t); err != nil {
-				return err
-			}
-			continue
-		}
-		r.work.Go(func() {
-			for snapshot, err := range t.Follow(ctx) {
-				if r.noteScan(t, snapshot); err != nil {
-					r.warn("publishing is paused: " + console.Escape(err.Error()))
-				}
-				r.wakeAll()
-			}
-		})
-	}
-	if !r.Stay && r.files == 0 {
-		return errors.Join(errors.New("there are no files to publish"), r.left.failure())
-	}
-	return nil
-}
-
-// scan returns the present state of a source, for a single run.
-func (r *mirrorRun) scan(ctx context.Context, t *mirrorTree) (*mirror.Snapshot, error) {
-	t.scanning.Lock()
-	defer t.scanning.Unlock()
-	snapshot, err := t.Scan(ctx)
-	if err == nil {
-		r.noteScan(t, snapshot)
-	}
-	return snapshot, err
-}
-
-// noteScan makes a snapshot the latest of its source, and reports what is new about its omissions. It may be nil.
-func (r *mirrorRun) noteScan(t *mirrorTree, snapshot *mirror.Snapshot) {
-	news, followed := t.takeOmissions()
+// print calls lines while it holds mu, and flushes what that has printed.
+func (r *mirrorRun) print(lines func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	old := t.latest.Swap(snapshot)
-	if old != snapshot {
-		r.files += snapshot.Files() - old.Files()
-		r.mirrored.Store(int64(r.files))
-	}
-	if r.Stay && old != nil { // These are routine in a tree that is in use.
-		news.paths[excluded] = nil
-	}
 	r.out.Clear()
-	news.report(r.Stderr, r.Logger)
-	warnOfFollowed(r.Stderr, followed)
-	for why := 0; why < len(news.paths) && !r.Stay; why++ {
-		r.left.paths[why] = append(r.left.paths[why], news.paths[why]...)
+	lines()
+	if err := r.out.Flush(); err != nil {
+		r.stop(err)
 	}
 }
 
 // warn prints a warning that has been escaped.
-func (r *mirrorRun) warn(text string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.out.Clear()
-	lookup.Warn(r.Stderr, text)
-}
+func (r *mirrorRun) warn(text string) { r.print(func() { lookup.Warn(r.Stderr, text) }) }
 
-func (r *mirrorRun) wakeAll() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, peer := range r.peers {
-		clock.Wake(peer.changed)
-	}
-}
+// minGraceTime is how long a check waits for the other receivers after the selected ones. They also get as long again
+// as those took.
+const minGraceTime = 10 * time.Second
 
 // serve starts the rounds of each receiver as soon as it appears, and returns when no more are to be expected.
 func (r *mirrorRun) serve(ctx context.Context) error {
 	if r.To != "" {
 		return r.serveOne(ctx)
 	}
-	wait, policy := r.newMirrorWait(), r.links.guard.Policy()
-	isWaiting, departures := true, 0
-	var graceEnds time.Time
-	for began := time.Now(); ; {
+	began, policy := time.Now(), r.links.guard.Policy()
+	endSoon := sync.OnceFunc(func() {
+		r.work.Go(func() {
+			_ = clock.Sleep(ctx, max(minGraceTime, time.Since(began))) // If the run has ended, stop has no effect.
+			r.stop(console.ErrStop)
+		})
+	})
+	r.wait = r.newWait()
+	for ctx.Err() == nil {
 		changed := hooks.Of(r.node).Changed()
-		isOver := isWaiting && wait.IsOver() // first, so that the receiver that has ended it is served
-		r.startPeers(ctx)
-		state := r.progress()
-		switch {
-		case state.err != nil:
-			return state.err
-		case state.departures > departures && !r.Stay: // It may be restarting.
-			departures = state.departures
-			wait = r.newMirrorWait()
-			isWaiting = true
-		case isOver && r.Stay:
-			isWaiting = false
-			for _, text := range r.unreachable() {
-				r.warn(text)
-			}
-		case isOver:
-			isWaiting = false
-		}
-		if r.Check && r.expectsDevices() && state.areSelectedDone && graceEnds.IsZero() {
-			graceEnds = time.Now().Add(max(minGraceTime, time.Since(began)))
-		}
-		if isLate := !graceEnds.IsZero() && time.Now().After(graceEnds); !r.Stay && !isWaiting && (!state.isBusy || isLate) {
+		isOver, areSelectedDone := r.startPeers(ctx)
+		if isOver && !r.Stay {
 			return nil
+		}
+		if r.Check && areSelectedDone {
+			endSoon()
 		}
 		if next := r.links.guard.Policy(); next != policy && r.Stay { // Other names may be allowed now.
 			policy = next
 			for _, t := range r.trees {
 				t.Doubt("")
 			}
-			r.wakeAll()
+			r.print(r.wakeAll)
 		}
 		select {
 		case <-changed:
-		case <-r.woken:
-		case <-time.After(checkIntervalOf(!isWaiting && !state.isBusy)):
+		case <-time.After(checkIntervalOf(isOver)):
 		case <-ctx.Done():
-			return ctx.Err()
 		}
 	}
+	return nil
 }
-
-// minGraceTime is how long a check waits for the other receivers after the selected ones. They also get as long again
-// as those took.
-const minGraceTime = 10 * time.Second
 
 // serveOne is serve for --to.
 func (r *mirrorRun) serveOne(ctx context.Context) error {
-	d := &direct{Job: r.Job, node: r.node, log: cmp.Or(r.Logger, slog.New(slog.DiscardHandler))}
+	d := &direct{Job: r.Job, log: cmp.Or(r.Logger, slog.New(slog.DiscardHandler))}
 	if !r.Check {
-		r.out.Linef("%s %-9s %s will be sent to %s", r.out.Clock(), "READY", console.Escape(r.title()), console.Escape(r.To))
+		r.print(func() { r.printReady(r.out) })
 	}
 	for {
 		notice := time.AfterFunc(r.Wait, func() { r.warn("waiting for " + console.Escape(r.To)) })
@@ -250,81 +171,137 @@ func (r *mirrorRun) serveOne(ctx context.Context) error {
 		if notice.Stop(); err != nil {
 			return err
 		}
-		r.startPeer(ctx, receiver)
-		state := r.progress()
-		for ; state.isBusy && state.err == nil; state = r.progress() {
-			select {
-			case <-r.woken:
-			case <-time.After(publishCheckInterval):
-			}
-		}
-		if state.err != nil || !state.lacksOne {
-			return cmp.Or(state.err, ctx.Err())
+		var peer *mirrorPeer
+		r.print(func() { peer = r.addPeer(&receiver) })
+		if r.feed(ctx, peer); !peer.hasLeft {
+			return nil
 		}
 	}
 }
 
-// newMirrorWait returns the wait for the receivers that have not appeared, or have left.
-func (r *mirrorRun) newMirrorWait() *lookup.Wait {
-	w := &lookup.Wait{Node: r.node, Time: r.Wait, Scope: waitrule.All, Audience: r.receivers(r.node)}
-	if !r.Stay {
-		w.Notice = lookup.NoticeOn(r.Stderr)
-	}
-	if r.expectsDevices() {
-		w.Scope = waitrule.AllNamed
-	}
+// newWait returns the wait for the receivers that have not appeared, or have left. Its user must hold mu.
+func (r *mirrorRun) newWait() *lookup.Wait {
+	w := r.waitForReceivers()
 	w.IsHere = func() bool {
-		present := r.presentReceivers()
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		for _, peer := range r.peers {
-			if peer.hasLeft && !r.expectsDevices() {
-				return false
-			} else if !peer.hasLeft {
-				present = append(present, peer.Peer)
-			}
-		}
 		if r.expectsDevices() {
+			present := append(r.presentReceivers(), r.peersWith(func(peer *mirrorPeer) bool { return !peer.hasLeft })...)
 			return r.tracker.HasSettled() && len(r.tracker.DevicesWithout(present)) == 0
 		}
-		return len(present) > 0
+		hasLeft := func(peer *mirrorPeer) bool { return peer.hasLeft }
+		return len(r.peers)+len(r.presentReceivers()) > 0 && len(r.peersWith(hasLeft)) == 0
 	}
 	return w
+}
+
+// peersWith returns the receivers that match. The caller must hold mu.
+func (r *mirrorRun) peersWith(matches func(*mirrorPeer) bool) (found []zyre.Peer) {
+	for _, peer := range r.peers {
+		if matches(peer) {
+			found = append(found, peer.Peer)
+		}
+	}
+	return found
 }
 
 // presentReceivers returns the peers that the files are meant for.
 func (r *mirrorRun) presentReceivers() []zyre.Peer {
 	return slices.DeleteFunc(r.node.PeersByGroup(rollout.OffersGroup), func(peer zyre.Peer) bool {
-		return !rollout.HasInbox(&peer) || !r.isAudience(peer.Groups) || !r.tracker.IsFor(&peer)
+		return !rollout.HasInbox(&peer) || len(r.groupsOf(&peer)) == 0
 	})
 }
 
-// startPeers starts the rounds of the new receivers.
-func (r *mirrorRun) startPeers(ctx context.Context) {
+// groupsOf returns those of the job's groups that a peer gets files for.
+func (r *mirrorRun) groupsOf(peer *zyre.Peer) []string {
+	if !r.isAudience(peer.Groups) || !r.tracker.IsFor(peer) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(r.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })
+}
+
+// startPeers starts the rounds of the new receivers, and wakes those that have left or changed their groups. isOver
+// means that nobody is awaited, and that a single run has all its results.
+func (r *mirrorRun) startPeers(ctx context.Context) (isOver, areSelectedDone bool) {
 	r.mu.Lock()
-	known := map[engine.Identity]*mirrorPeer{}
-	for _, peer := range r.peers {
-		if !peer.hasLeft {
-			known[peer.id] = peer
+	defer r.mu.Unlock()
+	if r.wait != nil && r.wait.IsOver() { // first, so that the receiver that has ended it is served
+		r.wait = nil
+		if r.Stay {
+			r.out.Clear()
+			r.warnOfUnreachable()
 		}
 	}
-	r.mu.Unlock()
+	groups := map[engine.Identity][]string{}
 	for _, receiver := range r.presentReceivers() {
-		peer, groups := known[rollout.Identify(r.node, &receiver)], r.groupsOf(&receiver)
-		if peer == nil {
-			r.startPeer(ctx, receiver)
-		} else if !slices.Equal(groups, peer.groups) {
-			peer.groups = groups
+		id := rollout.Identify(r.node, &receiver)
+		groups[id] = r.groupsOf(&receiver)
+		if old := r.peers[id]; old == nil || old.hasLeft {
+			peer := r.addPeer(&receiver)
+			r.work.Go(func() { r.feed(ctx, peer) })
+		}
+	}
+	isOver = r.wait == nil
+	for id, peer := range r.peers {
+		if !slices.Equal(groups[id], peer.groups) {
+			peer.groups = groups[id]
 			clock.Wake(peer.changed)
 		}
-		delete(known, rollout.Identify(r.node, &receiver))
+		isOver = isOver && (r.Stay || !peer.isBusy)
 	}
-	for _, peer := range known { // It has left, or is no longer meant.
+	hasResult := func(peer *mirrorPeer) bool { return peer.result != nil }
+	return isOver, r.Check && r.expectsDevices() && len(r.tracker.DevicesWithout(r.peersWith(hasResult))) == 0
+}
+
+// wakeAll asks for another round at each receiver. The caller must hold mu.
+func (r *mirrorRun) wakeAll() {
+	for _, peer := range r.peers {
 		clock.Wake(peer.changed)
 	}
 }
 
-// groupsOf returns those of the job's groups that a peer gets files for.
-func (p *Job) groupsOf(peer *zyre.Peer) []string {
-	return slices.DeleteFunc(slices.Clone(p.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })
+// showProgress prints the progress of all receivers until ctx is done.
+func (r *mirrorRun) showProgress(ctx context.Context) {
+	var before int64 // the bytes that had arrived when all were last idle
+	for isIdle := false; clock.Sleep(ctx, checkIntervalOf(isIdle && r.Stay)) == nil; {
+		r.mu.Lock()
+		st := r.stats()
+		have := int64(st.SentBytes + st.SharedBytes + st.HadBytes)
+		if isIdle = st.Behind == 0; isIdle {
+			before = have
+			r.needs = 0
+		}
+		if r.needs > 0 {
+			if err := r.out.Progress(r.title(), min(have-before, r.needs), r.needs, r.json("PROGRESS", &st)); err != nil {
+				r.stop(err)
+			}
+		}
+		r.mu.Unlock()
+	}
+}
+
+// stats returns the counters of all receivers. The caller must hold mu.
+func (r *mirrorRun) stats() content.Stats {
+	st, has := r.content.Stats(), 0
+	for _, peer := range r.peers {
+		if peer.result != nil {
+			has += peer.result.has
+		}
+		if !peer.hasLeft {
+			st.Clients++
+		}
+		if peer.isBusy {
+			st.Behind++
+		}
+	}
+	st.SentBytes += r.sender.SentBytes()
+	st.Sent = uint64(r.sent)
+	st.Had = uint64(max(0, has-r.sent))
+	return st
+}
+
+// deletions returns the end of the summary.
+func (p *Job) deletions() string {
+	if !p.Mirror {
+		return ""
+	}
+	return fmt.Sprintf("; %d deleted", p.deleted)
 }

@@ -1,7 +1,6 @@
 package publish
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // jsonDifference is an entry in which a copy differs from the source.
@@ -38,97 +36,88 @@ type jsonChecked struct {
 
 // printCheck prints the result of one receiver. The caller must hold mu.
 func (r *mirrorRun) printCheck(peer *mirrorPeer) {
-	res, out, id, name := &peer.result, r.out, peer.ID.String(), cmp.Or(peer.member, peer.Name)
-	for _, d := range res.differences {
-		d.Type = "DIFFERENCE"
-		d.Peer = id
-		d.Name = name
-		out.Object(d)
+	out, id, failure := r.out, peer.ID.String(), peer.checkFailure()
+	var differences []jsonDifference
+	if peer.result != nil {
+		differences = peer.result.differences
 	}
-	failure := peer.checkFailure()
-	out.Object(jsonChecked{"CHECKED", id, name, failure == "" && len(res.differences) == 0, len(res.differences), failure})
 	switch {
 	case failure != "":
 		lookup.Warn(r.Stderr, peer.label+" was not checked: "+console.Escape(failure))
-	case len(res.differences) == 0:
+	case len(differences) == 0:
 		out.Linef("%s: identical", peer.label)
 	default:
-		out.Linef("%s: %s", peer.label, console.Count(len(res.differences), "difference"))
+		out.Linef("%s: %s", peer.label, console.Count(len(differences), "difference"))
 	}
-	for _, d := range res.differences {
+	for _, d := range differences {
+		d.Type = "DIFFERENCE"
+		d.Peer = id
+		d.Name = peer.name()
+		out.Object(d)
 		if d.Group != "" {
 			d.File = "@" + d.Group + "/" + d.File
 		}
 		if d.Count > 0 {
 			d.File = fmt.Sprintf("%s has at least %d that did not come from this sender", d.File, d.Count)
 		}
-		out.Linef("  %-13s %s", console.Escape(strings.ReplaceAll(d.Kind, "-", " ")), console.Escape(d.File))
+		out.Linef("  %-14s %s", console.Escape(strings.ReplaceAll(d.Kind, "-", " ")), console.Escape(d.File))
 	}
+	out.Object(jsonChecked{"CHECKED", id, peer.name(), failure == "" && len(differences) == 0, len(differences), failure})
 }
 
 // checkFailure returns why a receiver was not checked, or "".
 func (peer *mirrorPeer) checkFailure() string {
-	switch report := &peer.result.report; {
+	switch {
 	case peer.hasLeft:
 		return "it has stopped or disconnected"
-	case report.Type == "":
+	case peer.result == nil:
 		return "it has taken much longer than the selected receivers"
-	case report.Type == rollout.Missing:
-		return report.File + " keeps changing"
+	case peer.result.report.File != "":
+		return peer.result.report.File + ": " + peer.result.report.Reason
 	}
 	return peer.result.report.Reason
 }
 
 // judgeChecks returns the result of a check. Without a selection, every receiver counts, unless it declines the files.
 func (r *mirrorRun) judgeChecks() (err error) {
-	var found, answered []zyre.Peer
 	var differing, unchecked []string
 	advice := ": to update it, run this command without --check"
-	for _, peer := range r.peers {
-		found = append(found, peer.Peer)
-		name := cmp.Or(peer.member, peer.Name)
-		if peer.result.report.Type == "" {
+	isBeyondARun := func(d jsonDifference) bool {
+		return d.Kind == tree.Refused || d.Kind == tree.Unreadable || d.Kind == tree.Extra
+	}
+	for _, peer := range r.sortedPeers() {
+		res := peer.result
+		if res == nil {
 			r.printCheck(peer)
+			res = &peerResult{hasFailed: true}
 		}
-		switch {
-		case peer.checkFailure() == "":
-			answered = append(answered, peer.Peer)
-		case !peer.result.isDeclined || r.To != "":
-			unchecked = append(unchecked, name)
+		if peer.checkFailure() != "" && (res.hasFailed || res.report.Type == rollout.Missing || r.To != "") {
+			unchecked = append(unchecked, peer.name())
 		}
-		if len(peer.result.differences) > 0 {
-			differing = append(differing, name)
+		if len(res.differences) > 0 {
+			differing = append(differing, peer.name())
 		}
-		isBeyondARun := func(d jsonDifference) bool {
-			return d.Kind == tree.Refused || d.Kind == tree.Unreadable || d.Kind == tree.Extra
-		}
-		if len(peer.isKnown) > 0 || slices.ContainsFunc(peer.result.differences, isBeyondARun) {
+		if res.hasWarnings || slices.ContainsFunc(res.differences, isBeyondARun) {
 			advice = ""
 		}
 	}
-	for _, text := range r.unreachable() {
-		lookup.Warn(r.Stderr, text)
+	r.warnOfUnreachable()
+	for _, name := range r.absentDevices() {
+		r.out.Object(jsonChecked{Type: "CHECKED", Name: name, Reason: "it is not here"})
+		lookup.Warn(r.Stderr, console.Escape(name)+" "+notHere)
 	}
+	answered := r.peersWith(func(peer *mirrorPeer) bool { return peer.checkFailure() == "" })
 	if r.expectsDevices() {
 		unchecked = r.tracker.DevicesWithout(answered)
-		for _, name := range r.tracker.DevicesWithout(found) {
-			r.out.Object(jsonChecked{Type: "CHECKED", Name: name, Reason: "it is not here"})
-			lookup.Warn(r.Stderr, console.Escape(name)+" is not here: check that zyre receive is running there")
-		}
 	}
 	if len(differing) > 0 {
-		err = fmt.Errorf("the copy differs from the source at %s%s", listNames(differing), advice)
+		err = fmt.Errorf("the copy differs from the source at %s%s", console.Escape(transfer.ShortList(differing)), advice)
 	}
 	switch {
 	case len(unchecked) > 0:
-		err = errors.Join(err, fmt.Errorf("could not check %s: see the warnings for the reason", listNames(unchecked)))
+		err = errors.Join(err, fmt.Errorf("could not check %s: see the warnings for the reason", console.Escape(transfer.ShortList(unchecked))))
 	case len(answered) == 0:
-		err = fmt.Errorf("waited %v: %w %s; check that zyre receive is running%s", r.Wait, errNobody, r.audience(), lookup.LeafHint(r.node))
+		err = errors.Join(err, fmt.Errorf("%w%s", r.errNobody(), lookup.LeafHint(r.node)))
 	}
 	return err
-}
-
-func listNames(names []string) string {
-	slices.Sort(names)
-	return console.Escape(transfer.ShortList(names))
 }

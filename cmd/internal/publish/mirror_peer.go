@@ -3,6 +3,8 @@ package publish
 import (
 	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,16 +12,14 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/content/mirror"
-	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // needsUpgrade is the failure of a receiver that does not speak the protocol of mirrors.
-const needsUpgrade = "it accepts no mirror: that needs zyre receive --archive, of a release after 0.10.0"
+const needsUpgrade = "--mirror needs a release after 0.10.0 at both ends: upgrade zyre on that receiver"
 
 // A mirrorPeer is one receiver of a mirrorRun, from its appearance until it leaves.
 type mirrorPeer struct {
@@ -28,70 +28,85 @@ type mirrorPeer struct {
 	member  string // the authenticated name, or ""
 	label   string // escaped
 	changed chan struct{}
-	groups  []string // belongs to mirrorRun.serve
 
 	// These belong to its goroutine.
-	installed map[engine.File]bool // the versions whose commands have succeeded
-	isKnown   map[string]bool      // the warnings and failures that have been printed since the last audit
+	asked    map[engine.File]bool           // the files of the last attempt whose commands have ended
+	failures map[engine.File]rollout.Report // among those
+	printed  [2]map[string]bool             // the warnings and failures since the last audit, and in the interval before
 
 	// These are guarded by mirrorRun.mu.
+	groups          []string
 	isBusy, hasLeft bool
-	result          peerResult // of its last complete attempt
-	sent, deleted   int        // files, in all attempts
-	needs           int64      // bytes, likewise
+	result          *peerResult // of its last complete attempt; may be nil
 }
 
-// A peerResult is the result of one round for each tree and group.
-type peerResult struct {
-	mirror.Summary
-	report      rollout.Report // without its Type while there is no result
-	isDeclined  bool           // it wants none of the files, or not all
-	differences []jsonDifference
-	err         error // a source has failed
+func (peer *mirrorPeer) name() string { return cmp.Or(peer.member, peer.Name) }
+
+// isNews reports whether a text is to be printed, because it has not come up in the last interval between audits.
+func (peer *mirrorPeer) isNews(text string) bool {
+	const maxPrinted = 10_000
+	if peer.printed[0] == nil || len(peer.printed[0]) >= maxPrinted {
+		peer.printed[0] = map[string]bool{}
+	}
+	isKnown := peer.printed[0][text] || peer.printed[1][text]
+	peer.printed[0][text] = true
+	return !isKnown
 }
 
-// startPeer starts the rounds of a receiver. It takes the place of its earlier self, if it has restarted.
-func (r *mirrorRun) startPeer(ctx context.Context, receiver zyre.Peer) {
+// addPeer adds a receiver, in the place of its earlier self if it has restarted. The caller must hold mu.
+func (r *mirrorRun) addPeer(receiver *zyre.Peer) *mirrorPeer {
 	peer := &mirrorPeer{
-		Peer: receiver, id: rollout.Identify(r.node, &receiver), changed: make(chan struct{}, 1), groups: r.groupsOf(&receiver),
-		installed: map[engine.File]bool{}, isKnown: map[string]bool{}, isBusy: true,
+		Peer: *receiver, id: rollout.Identify(r.node, receiver), changed: make(chan struct{}, 1),
+		failures: map[engine.File]rollout.Report{}, groups: r.groupsOf(receiver), isBusy: true,
 	}
 	member, _ := r.links.guard.Policy().Member(peer.id.Key)
 	peer.member = member.Name
-	peer.label = console.NameWithID(cmp.Or(peer.member, peer.Name), peer.ID)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.peers = slices.DeleteFunc(r.peers, func(old *mirrorPeer) bool {
-		hasSameInbox := old.Headers[naming.InboxHeader] != "" && old.Headers[naming.InboxHeader] == peer.Headers[naming.InboxHeader]
-		isReplaced := old.hasLeft && old.id.Key == peer.id.Key && (old.Name == peer.Name || hasSameInbox || r.To != "")
-		if isReplaced {
-			peer.sent += old.sent
-			peer.deleted += old.deleted
+	peer.label = console.NameWithID(peer.name(), peer.ID)
+	r.peers[peer.id] = peer
+	r.forgetRestarted()
+	return peer
+}
+
+// forgetRestarted removes the receivers that have left, and no longer matter for the result. One that was killed can
+// leave after its successor has entered. The caller must hold mu.
+func (r *mirrorRun) forgetRestarted() {
+	maps.DeleteFunc(r.peers, func(_ engine.Identity, old *mirrorPeer) bool {
+		isSuccessor := func(peer *mirrorPeer) bool {
+			inbox := peer.Headers[naming.InboxHeader]
+			isSame := peer.id.Key == old.id.Key && (peer.Name == old.Name || (inbox != "" && inbox == old.Headers[naming.InboxHeader]))
+			return !peer.hasLeft && (isSame || r.To != "")
 		}
-		return isReplaced || (old.hasLeft && r.Stay && !r.expectsDevices())
-	})
-	r.peers = append(r.peers, peer)
-	r.work.Go(func() {
-		defer clock.Wake(r.woken)
-		if r.Stay {
-			r.follow(ctx, peer)
-		} else {
-			r.complete(ctx, peer)
-		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		peer.isBusy = false
-		peer.hasLeft = ctx.Err() == nil && (r.Stay || peer.result.report.Type == "") && peer.result.err == nil
-		if peer.hasLeft {
-			r.departures++
-		}
+		return old.hasLeft && (len(r.peersWith(isSuccessor)) > 0 || (r.Stay && !r.tracker.Selects(&old.Peer)))
 	})
 }
 
-// current returns a receiver as it is now, unless it has left or is no longer meant.
-func (r *mirrorRun) current(peer *mirrorPeer) (_ zyre.Peer, ok bool) {
-	now, ok := r.node.Peer(peer.ID)
-	return now, ok && rollout.Identify(r.node, &now) == peer.id && r.tracker.IsFor(&now) && r.isAudience(now.Groups)
+// current returns a receiver as it is now, with the groups that it gets files for. It has none once it has left.
+func (r *mirrorRun) current(peer *mirrorPeer) (_ zyre.Peer, groups []string) {
+	now, isHere := r.node.Peer(peer.ID)
+	if !isHere || rollout.Identify(r.node, &now) != peer.id {
+		return now, nil
+	}
+	return now, r.groupsOf(&now)
+}
+
+// feed runs the rounds of a receiver until it leaves or, without --stay, has a result.
+func (r *mirrorRun) feed(ctx context.Context, peer *mirrorPeer) {
+	if r.Stay {
+		r.follow(ctx, peer)
+	} else {
+		r.complete(ctx, peer)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	peer.isBusy = false
+	if ctx.Err() != nil || (!r.Stay && peer.result != nil) {
+		return
+	}
+	peer.hasLeft = true
+	r.forgetRestarted()
+	if !r.Stay { // It may be restarting.
+		r.wait = r.newWait()
+	}
 }
 
 // follow keeps the copies of a receiver equal to the sources until it leaves.
@@ -99,42 +114,42 @@ func (r *mirrorRun) follow(ctx context.Context, peer *mirrorPeer) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	mirror.Repeat(ctx, peer.changed, func(isAudit bool) bool {
-		if _, isHere := r.current(peer); !isHere {
+		if isAudit {
+			peer.printed = [2]map[string]bool{1: peer.printed[0]}
+		}
+		res, err := r.attempt(ctx, peer, isAudit)
+		if errors.Is(err, errLeft) {
 			cancel()
-			return true
 		}
-		result, err := r.attempt(ctx, peer, isAudit)
-		if err == nil {
-			r.setResult(peer, result)
-		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		peer.isBusy = false
-		return err == nil && result.report.Type == rollout.Confirmed
+		r.print(func() {
+			peer.isBusy = false
+			if err == nil {
+				r.setResult(peer, res)
+			}
+		})
+		return err == nil && res.report.Type == rollout.Confirmed
 	})
 }
 
 // complete makes attempts until a receiver has a result, or has left.
 func (r *mirrorRun) complete(ctx context.Context, peer *mirrorPeer) {
-	for delay := retryBackoff.First; ; delay = retryBackoff.Next(delay) {
-		result, err := r.attempt(ctx, peer, false)
-		_, isHere := r.current(peer)
+	for delay := retryBackoff.First; ctx.Err() == nil; delay = retryBackoff.Next(delay) {
+		before := r.sender.SentBytes() + r.content.Stats().SentBytes
+		res, err := r.attempt(ctx, peer, false)
+		hasProgressed := r.sender.SentBytes()+r.content.Stats().SentBytes > before
 		switch {
-		case ctx.Err() != nil:
+		case ctx.Err() != nil || errors.Is(err, errLeft):
 			return
-		case err == nil && (result.report.Type != rollout.Missing || r.Check):
-			r.setResult(peer, result)
+		case err == nil && (res.report.Type != rollout.Missing || r.Check):
+			r.print(func() { r.setResult(peer, res) })
 			return
-		case !isHere:
-			return
-		case err == nil:
+		case errors.Is(err, service.ErrBusy) && peer.isNews("busy"):
+			r.warn(peer.label + " is busy with other mirrors; waiting")
+		case err == nil || hasProgressed || errors.Is(err, service.ErrBusy):
 			delay = min(delay, idleCheckInterval)
-			r.mu.Lock()
-			peer.result.report.File = result.report.File
-			r.mu.Unlock()
 		case delay == retryBackoff.Max:
-			result.fail("", "it does not answer: "+console.WithoutPackages(err.Error()))
-			r.setResult(peer, result)
+			res.fail("", "it does not answer: "+console.WithoutPackages(err.Error()))
+			r.print(func() { r.setResult(peer, res) })
 			return
 		}
 		select {
@@ -142,88 +157,84 @@ func (r *mirrorRun) complete(ctx context.Context, peer *mirrorPeer) {
 		case <-peer.changed:
 		case <-ctx.Done():
 		}
-	}
-}
-
-// fail records a failure, unless there is one already.
-func (res *peerResult) fail(file, reason string) {
-	if res.report.Type != rollout.Failed {
-		res.report = rollout.Report{Type: rollout.Failed, File: file, Reason: usertext.Truncate(reason, engine.MaxReason)}
-	}
-}
-
-// attempt runs one round for each tree and group. After an error, the receiver may answer another attempt.
-func (r *mirrorRun) attempt(ctx context.Context, peer *mirrorPeer, isAudit bool) (res *peerResult, err error) {
-	res = &peerResult{report: rollout.Report{Type: rollout.Confirmed}}
-	now, _ := r.current(peer)
-	if !slices.Contains(now.Groups, mirror.Group) {
-		if now.ID.IsZero() {
-			return res, zyre.ErrUnknownPeer
+		for _, t := range r.trees { // A file may have changed.
+			r.scan(ctx, t)
 		}
+	}
+}
+
+var errLeft = errors.New("the receiver has left")
+
+// attempt runs one round for each tree and group. After an error other than errLeft, the receiver may answer another
+// attempt.
+func (r *mirrorRun) attempt(ctx context.Context, peer *mirrorPeer, isAudit bool) (*peerResult, error) {
+	res := &peerResult{report: rollout.Report{Type: rollout.Confirmed}}
+	r.mu.Lock()
+	res.version = r.version
+	r.mu.Unlock()
+	now, groups := r.current(peer)
+	if len(groups) == 0 {
+		return res, errLeft
+	}
+	if !slices.Contains(now.Groups, mirror.Group) {
 		res.fail("", needsUpgrade)
-		res.isDeclined = now.Headers[transfer.SelectiveHeader] != "" // It cannot be asked.
+		res.hasFailed = now.Headers[transfer.SelectiveHeader] == "" // Otherwise, it may not even want the files.
 		return res, nil
 	}
-	if isAudit {
-		clear(peer.isKnown)
-	}
-	var files []engine.File // for its command
+	hasCommand := rollout.PartOf(&now) == rollout.Runs && !r.Check
+	var stored []engine.File
 	for _, t := range r.trees {
-		snapshot := t.latest.Load()
-		if !r.Stay {
-			if snapshot, res.err = r.scan(ctx, t); res.err != nil {
-				res.fail("", res.err.Error())
-				return res, nil
-			}
-		}
-		if snapshot == nil { // It is paused.
-			res.wait(t.name)
-			continue
-		}
-		for _, name := range snapshot.Replaced {
-			res.wait(tree.Join(t.name, name))
-		}
-		for _, group := range r.groupsOf(&now) {
-			round := &peerRound{mirrorRun: r, peer: peer, result: res, tree: t, snapshot: snapshot, group: group, lacks: map[string]bool{}}
-			if err := round.run(ctx, isAudit); err != nil {
+		for _, group := range groups {
+			round := &peerRound{mirrorRun: r, peer: peer, result: res, tree: t, snapshot: t.latest.Load(), group: group, lacks: map[string]bool{}}
+			hasFiles, err := round.run(ctx, isAudit)
+			if err != nil {
 				return res, err
 			}
-			if rollout.PartOf(&now) == rollout.Runs && !r.Check {
-				files = append(files, round.storedFiles()...)
+			if hasFiles && hasCommand {
+				stored = append(stored, round.storedFiles()...)
 			}
 		}
 	}
-	return res, r.awaitCommand(ctx, peer, files, res)
+	res.report.Command = len(stored) > 0
+	return res, r.awaitCommand(ctx, peer, stored, res)
 }
 
-// wait records that a file is not there yet, because it is being written.
-func (res *peerResult) wait(file string) {
-	if res.report.Type == rollout.Confirmed {
-		res.report = rollout.Report{Type: rollout.Missing, File: file, Reason: "it was not sent, because it keeps changing"}
+// awaitCommand adds the results of a receiver's command for its files. It asks only about new versions, because each
+// round is a new publication, for which a failed command would run again.
+func (r *mirrorRun) awaitCommand(ctx context.Context, peer *mirrorPeer, stored []engine.File, res *peerResult) error {
+	isStored := make(map[engine.File]bool, len(stored))
+	var unasked []engine.File
+	for _, f := range stored {
+		if isStored[f] = true; !peer.asked[f] {
+			unasked = append(unasked, f)
+		}
 	}
-}
-
-// awaitCommand waits for the command of a receiver, for those of the stored files for which it has not succeeded yet.
-func (r *mirrorRun) awaitCommand(ctx context.Context, peer *mirrorPeer, files []engine.File, res *peerResult) error {
-	installed := make(map[engine.File]bool, len(files))
-	files = slices.DeleteFunc(files, func(f engine.File) bool {
-		_, installed[f] = peer.installed[f]
-		return installed[f]
-	})
-	if len(files) == 0 {
-		return nil
+	if len(unasked) > 0 {
+		r.print(func() { printWaiting(r.out, []string{peer.name()}) })
+		confirmation, failures, err := rollout.NewOne(r.mesh, r.publisher).AwaitFiles(ctx, &peer.Peer, unasked, r.reinstalls(peer))
+		if err != nil {
+			return err
+		}
+		maps.Copy(peer.failures, failures)
+		if res.report.Type == rollout.Confirmed {
+			res.report = confirmation
+		}
 	}
-	r.mu.Lock()
-	printWaiting(r.out, []string{cmp.Or(peer.member, peer.Name)})
-	isSelected := r.expectsDevices() && r.tracker.Selects(&peer.Peer)
-	r.mu.Unlock()
-	reports, err := rollout.NewOne(r.mesh, r.publisher).AwaitFiles(ctx, &peer.Peer, files, r.Reinstall && isSelected)
-	if err != nil {
-		return err
-	}
-	peer.installed = installed // A failed command runs again only for another version, or in another run.
-	if reports[0].More = len(reports) - 1; res.report.Type == rollout.Confirmed || (reports[0].Type == rollout.Failed && res.report.Type != rollout.Failed) {
-		res.report = reports[0]
+	peer.asked = isStored
+	maps.DeleteFunc(peer.failures, func(f engine.File, _ rollout.Report) bool { return !isStored[f] })
+	res.hasFailed = res.hasFailed || len(peer.failures) > 0
+	for _, f := range stored {
+		if failure, hasFailed := peer.failures[f]; hasFailed && res.report.Type != rollout.Failed {
+			res.report = failure
+			res.report.More = len(peer.failures) - 1
+		}
 	}
 	return nil
+}
+
+// reinstalls reports whether --reinstall applies to a receiver.
+func (r *mirrorRun) reinstalls(peer *mirrorPeer) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.Reinstall && r.tracker.Selects(&peer.Peer)
 }

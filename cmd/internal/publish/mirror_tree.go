@@ -123,6 +123,63 @@ func (t *mirrorTree) takeOmissions() (news omissions, followed []string) {
 	return news, followed
 }
 
+// scanSources lists the sources. With --stay, it keeps following them until ctx is done.
+func (r *mirrorRun) scanSources(ctx context.Context) error {
+	for _, t := range r.trees {
+		_ = r.links.guard.CheckOwn(ctx, access.Publish, t.name+"/*") // It waits for a newer roster if this one denies that.
+		if r.Check {
+			t.Digests.Distrust()
+		}
+		if !r.Stay {
+			r.scan(ctx, t)
+			continue
+		}
+		r.work.Go(func() {
+			for snapshot, err := range t.Follow(ctx) {
+				if r.noteScan(t, snapshot); err != nil {
+					r.warn("publishing is paused: " + console.Escape(err.Error()))
+				}
+			}
+		})
+	}
+	if !r.Stay && r.mirrored.Load() == 0 {
+		return errors.Join(errors.New("there are no files to publish"), r.left.failure())
+	}
+	return context.Cause(ctx)
+}
+
+// scan brings a source of a single run up to date, or ends that run.
+func (r *mirrorRun) scan(ctx context.Context, t *mirrorTree) {
+	t.scanning.Lock()
+	defer t.scanning.Unlock()
+	if snapshot, err := t.Scan(ctx); err != nil {
+		r.stop(err)
+	} else {
+		r.noteScan(t, snapshot)
+	}
+}
+
+// noteScan makes a snapshot the latest of its source, and reports what is new about its omissions. It may be nil.
+func (r *mirrorRun) noteScan(t *mirrorTree, snapshot *mirror.Snapshot) {
+	news, followed := t.takeOmissions()
+	r.print(func() {
+		old := t.latest.Swap(snapshot)
+		r.mirrored.Add(int64(snapshot.Files() - old.Files()))
+		if r.Stay {
+			r.version++
+			r.wakeAll()
+		}
+		if r.Stay && old != nil { // These are routine in a tree that is in use.
+			news.paths[excluded] = nil
+		}
+		news.report(r.Stderr, r.Logger)
+		warnOfFollowed(r.Stderr, followed)
+		for why := 0; why < len(news.paths) && !r.Stay; why++ {
+			r.left.paths[why] = append(r.left.paths[why], news.paths[why]...)
+		}
+	})
+}
+
 // awaitSources waits until none of the directories is missing or empty, and reports whether that has happened.
 func awaitSources(ctx context.Context, dirs []string, warnings io.Writer) bool {
 	for _, dir := range dirs {

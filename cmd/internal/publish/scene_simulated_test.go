@@ -104,9 +104,12 @@ func (s *publishScene) startPlain(name string, room dirstore.Room, extensions ..
 	return h
 }
 
+// path returns where the host has its copy of a file.
+func (h *sceneHost) path(name string) string { return filepath.Join(*h.dir.Load(), "run", name) }
+
 // read returns the host's copy of a file, or "".
 func (h *sceneHost) read(name string) string {
-	data, _ := os.ReadFile(filepath.Join(*h.dir.Load(), "run", name))
+	data, _ := os.ReadFile(h.path(name))
 	return string(data)
 }
 

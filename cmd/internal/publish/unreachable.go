@@ -23,13 +23,18 @@ func (p *Job) isAudience(groups []string) bool {
 	return slices.Contains(groups, rollout.OffersGroup) && slices.ContainsFunc(p.Groups, isTarget)
 }
 
-// unreached returns a sentence for each kind of receiver that the files cannot reach: nodes that
-// have not entered, and peers that have not opened a file connection.
-func (p *Job) unreached(node *zyre.Node) (sentences []string) {
+// unreachable returns a sentence about the receivers that have not entered, if there are any.
+func (p *Job) unreachable(node *zyre.Node) (sentences []string) {
 	waitrule.WarnOfMissingLeaves(node)
 	if text := lookup.Unreachable(node, p.receivers(node), "a receiver"); text != "" {
 		sentences = append(sentences, text)
 	}
+	return sentences
+}
+
+// unreached adds a sentence about the peers that have not opened a file connection to that of unreachable.
+func (p *Job) unreached(node *zyre.Node) []string {
+	sentences := p.unreachable(node)
 	var absent []string
 	for _, r := range p.absentReceivers(node) {
 		absent = append(absent, console.NameWithID(r.Name, r.ID))

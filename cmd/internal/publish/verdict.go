@@ -59,7 +59,11 @@ const selectionAdvice = "see the warnings for the reason; to require only certai
 
 // shortfall returns an error if a receiver lacks files that it has not declined, as Content.Flush does.
 func (p *Job) shortfall(v *verdict.Verdict) error {
-	n := len(v.Shortfalls) + v.Forgotten + len(p.absentReceivers(p.node))
+	return errShortfall(len(v.Shortfalls) + v.Forgotten + len(p.absentReceivers(p.node)))
+}
+
+// errShortfall returns the error of a run that has failed at n receivers, or nil if there are none.
+func errShortfall(n int) error {
 	if n == 0 {
 		return nil
 	}
@@ -77,13 +81,22 @@ func (p *Job) failure(v *verdict.Verdict) error {
 	case len(names) == 0:
 		return nil
 	case !v.HasBegun:
-		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
+		return p.errNobody()
 	case v.IsRejected && slices.ContainsFunc(v.Shortfalls, func(s verdict.Shortfall) bool { return s.Reason != "" }):
 		return fmt.Errorf("no peer could receive %s", list) // A warning has the reason.
 	case v.IsRejected:
-		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", list)
+		return errDeclined(list)
 	}
 	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; run the command again to resume", list)
+}
+
+func (p *Job) errNobody() error {
+	return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
+}
+
+// errDeclined returns the error about files that every receiver has declined. list must be escaped.
+func errDeclined(list string) error {
+	return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", list)
 }
 
 // warnOfShortfalls names the receivers that lack files, unless the list of devices has done so.
@@ -111,6 +124,11 @@ func (p *Job) warnOfShortfalls() {
 	if v.Forgotten > 0 {
 		gone = append(gone, console.Count(v.Forgotten, "other receiver"))
 	}
+	p.warnOfGone(gone)
+}
+
+// warnOfGone names the receivers that have left without a result.
+func (p *Job) warnOfGone(gone []string) {
 	if len(gone) > 0 {
 		lookup.Warn(p.Stderr, waitrule.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
 	}

@@ -12,21 +12,29 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// newWait returns the wait for the receivers.
-func (p *Job) newWait(node *zyre.Node, c *content.Content) *lookup.Wait {
-	w := &lookup.Wait{Node: node, Time: p.Wait, Scope: waitrule.All, Audience: p.receivers(node)}
+// waitForReceivers returns a wait that lacks only IsHere.
+func (p *Job) waitForReceivers() *lookup.Wait {
+	w := &lookup.Wait{Node: p.node, Time: p.Wait, Scope: waitrule.All, Audience: p.receivers(p.node)}
 	if !p.Stay {
 		w.Notice = lookup.NoticeOn(p.Stderr)
 	}
+	if p.expectsDevices() {
+		w.Scope = waitrule.AllNamed
+	}
+	return w
+}
+
+// newWait returns the wait for the receivers of Run.
+func (p *Job) newWait(c *content.Content) *lookup.Wait {
+	w := p.waitForReceivers()
 	hasHadClient := false
 	w.IsHere = func() bool {
 		st := c.Stats()
 		hasHadClient = hasHadClient || st.Clients > 0 || st.Sent+st.Had > 0
 		return hasHadClient
 	}
-	w.Unready = func() []hooks.Pending { return p.absentReceivers(node) }
+	w.Unready = func() []hooks.Pending { return p.absentReceivers(p.node) }
 	if p.expectsDevices() {
-		w.Scope = waitrule.AllNamed
 		w.IsHere = func() bool { return !p.tracker.LacksDevice() }
 	}
 	if p.Batch > 0 { // The tracker waits for each device in its turn, and no other receiver gets the files.

@@ -2,8 +2,10 @@ package rollout
 
 import (
 	"context"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // IssueRound returns the offer, as JSON, that covers all files in one round of the mirror of a directory. Queries
@@ -22,6 +24,17 @@ func (p *Publisher) IssueRound(ctx context.Context, top string) []byte {
 	defer p.mu.Unlock()
 	p.round = &offer
 	return Encode(offer)
+}
+
+// NoteRefusal learns from the reason for which a receiver has refused a file of a round. If that has seen the number
+// before, the ledger may have been restored from a backup, and a new origin lets the next round succeed.
+func (p *Publisher) NoteRefusal(reason string) {
+	if strings.Contains(reason, engine.ErrSuperseded.Error()) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.isBehind = true
+		clock.Wake(p.learned)
+	}
 }
 
 // HadOtherSource reports whether release 0.10.0 has recorded another source for a sender's mirror of a directory.

@@ -3,7 +3,9 @@ package rollout
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
@@ -28,31 +30,32 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 	if len(all) == 0 {
 		return nil, errors.Join(errors.New("the files are no longer published"), err)
 	}
-	return o.AwaitFiles(ctx, p, all, false)
+	confirmation, failures, err := o.AwaitFiles(ctx, p, all, false)
+	if len(failures) == 0 {
+		return []Report{confirmation}, err
+	}
+	return slices.SortedFunc(maps.Values(failures), func(a, b Report) int { return strings.Compare(a.File, b.File) }), err
 }
 
-// AwaitFiles is Await for some files. reinstall is Plan.Reinstall.
-func (o One) AwaitFiles(ctx context.Context, p *zyre.Peer, all []engine.File, reinstall bool) ([]Report, error) {
-	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
-	var failures []Report
+// AwaitFiles is like Await for some files. The confirmation applies if there are no failures. reinstall is Plan.Reinstall.
+func (o One) AwaitFiles(ctx context.Context, p *zyre.Peer, all []engine.File, reinstall bool) (confirmation Report, failures map[engine.File]Report, _ error) {
+	confirmation = Report{Type: Confirmed, Command: true, Files: len(all)}
+	failures = map[engine.File]Report{}
 	for files := range slices.Chunk(all, engine.MaxFiles) {
 		results, err := o.collect(ctx, p, Request{Files: files, Reinstall: reinstall})
 		for _, f := range files {
 			result, isKnown := results[f]
 			switch {
 			case !isKnown || result.State.IsPending():
-				return nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
+				return Report{}, nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
 			case result.State != engine.OK:
-				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: result.Exit, Reason: result.Reason})
+				failures[f] = Report{Type: Failed, Command: true, File: f.Name, Exit: result.Exit, Reason: result.Reason}
 			case result.Earlier:
 				confirmation.Earlier++
 			}
 		}
 	}
-	if len(failures) == 0 {
-		return []Report{confirmation}, nil
-	}
-	return failures, nil
+	return confirmation, failures, nil
 }
 
 // collect sends one query, and returns the last result of each file even if the query fails.

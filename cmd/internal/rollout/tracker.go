@@ -282,7 +282,8 @@ func (t *Tracker) DevicesWithout(peers []zyre.Peer) []string {
 
 // Selects reports whether a peer is one of the expected devices. It does not need Start.
 func (t *Tracker) Selects(p *zyre.Peer) bool {
-	return len(t.DevicesWithout([]zyre.Peer{*p})) < len(t.devices)
+	others := t.DevicesWithout([]zyre.Peer{*p}) // It brings the devices up to date.
+	return len(others) < len(t.devices)
 }
 
 // HasSettled reports whether the members of the expected roles are known.

@@ -100,17 +100,26 @@ func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) (err 
 
 // PrintEvent prints an event.
 func (p *Printer) PrintEvent(ev *content.Event) error {
+	if ev.Kind == content.Progress {
+		return p.Progress(ev.File.Path, ev.Offset, ev.File.Size, p.jsonOf(ev))
+	}
+	p.AddEvent(ev)
+	return p.flushBatch()
+}
+
+// AddEvent is like PrintEvent for an event other than progress, but leaves the flush to the caller.
+func (p *Printer) AddEvent(ev *content.Event) {
+	p.Clear()
+	p.Object(p.jsonOf(ev))
+	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, Describe(ev))
+}
+
+func (p *Printer) jsonOf(ev *content.Event) JSONEvent {
 	asJSON := JSONOf(ev)
 	if p.JSON && p.LabelOf != nil && asJSON.SHA256 != "" {
 		asJSON.Label = p.LabelOf(ev)
 	}
-	if ev.Kind == content.Progress {
-		return p.Progress(ev.File.Path, ev.Offset, ev.File.Size, asJSON)
-	}
-	p.Clear()
-	p.Object(asJSON)
-	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, Describe(ev))
-	return p.flushBatch()
+	return asJSON
 }
 
 // Progress prints the progress of a file, at most once per progressInterval. at is the number of

@@ -173,12 +173,12 @@ func (s *Store) setDirModes(terms *fileguard.Terms, dir string, modes []disk.Acc
 		if err != nil {
 			return err
 		}
-		_, isExclusive := s.OwnsDir(dir, terms.DirOwner())
+		isOwn, isExclusive := s.OwnsDir(dir, terms.DirOwner())
 		gains := rule.Source.Mode.Perm()&^info.Mode() != 0
 		mayFollow := isExclusive && (!gains || !s.isReplacedTop(dir))
 		switch {
 		case mayFollow && s.prepareOpening(terms, dir, has.Mode, rule.Source.Mode):
-		case info.Mode()&fs.ModeSticky != 0: // several users share it
+		case !isOwn && info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = has
 		default:
 			anyGain := disk.Limit{Allowed: fs.ModePerm, IsAdopted: s.recordOf(topOf(dir)).IsAdopted}

@@ -58,8 +58,9 @@ type Claim struct {
 	Identity    string     `json:"identity,omitempty"` // the disk.Identity of the source
 	Port        uint16     `json:"port,omitempty"`     // where it serves pieces
 	Publication []byte     `json:"publication,omitempty"`
-	IsPrivate   bool       `json:"private,omitempty"` // the receiver must not pass pieces on
-	IsCheck     bool       `json:"check,omitempty"`   // the round changes nothing
+	IsPrivate   bool       `json:"private,omitempty"`   // the receiver must not pass pieces on
+	Reinstall   bool       `json:"reinstall,omitempty"` // the files that a command has removed are needed again
+	IsCheck     bool       `json:"check,omitempty"`     // the round changes nothing
 }
 
 // An Inbox lets the peers of a node mirror directories into a store.

@@ -23,6 +23,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
 // MaxReaders is how many files each end of a mirror reads concurrently. More would make a hard disk seek too much.
@@ -195,6 +196,7 @@ func (x *examination) setDigest(l *tree.Local, digest filemq.SHA256) {
 	}
 	r := x.Receipts.Get(x.Name(l.Name))
 	l.IsModified = digest.IsZero() || !r.Covers(digest)
+	l.WasLink = l.IsModified && treeentry.IsLink(r.Digest())
 	if len(r.Mirror) >= tree.TagSize {
 		if on := r.Mirror[len(r.Mirror)-tree.TagSize:]; on != x.Disks.Of(l.Name) {
 			l.LostDisk = on

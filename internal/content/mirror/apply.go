@@ -30,10 +30,9 @@ type applier struct {
 	plan    *tree.Plan
 
 	mu           sync.Mutex
-	pending      map[string]string // guarded by mu, like all below and Round.summary; the next Session.pending
-	isHeld       map[string]bool   // the directories that still contain something that was to go
-	results      []Result          // not reported yet
-	reported     time.Time
+	pending      map[string]string   // guarded by mu, like all below and Round.summary; the next Session.pending
+	isHeld       map[string]bool     // the directories that still contain something that was to go
+	results      []Result            // not reported yet
 	created      []string            // empty directories
 	readers      map[string]int      // for each copy, the puts that read it, and have not succeeded
 	pinned       map[string]*os.File // the copies that are read after they have lost their names
@@ -155,7 +154,7 @@ func (a *applier) end(e *tree.Entry, err error) {
 	}
 	a.pending[e.Name] = result.Reason
 	if len(a.pending) <= maxReportedFailures {
-		a.addResult(result)
+		a.results = append(a.results, result)
 	}
 	a.mu.Unlock()
 	if result.Reason != "" && result.Reason != a.session.pending[e.Name] {
@@ -165,20 +164,31 @@ func (a *applier) end(e *tree.Entry, err error) {
 	}
 }
 
-// addResult reports a result soon. The caller must hold mu.
-func (a *applier) addResult(result Result) {
-	const maxDelay = 100 * time.Millisecond
-	if a.results = append(a.results, result); len(a.results) >= maxBatch || time.Since(a.reported) > maxDelay {
-		a.flushResults()
-	}
+// keepReporting reports the new results at intervals until stop is called, so that no write waits for the sender.
+func (a *applier) keepReporting() (stop func()) {
+	const interval = 100 * time.Millisecond
+	stopped := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-time.After(interval):
+				a.flushResults()
+			case stopped <- struct{}{}:
+				return
+			}
+		}
+	}()
+	return func() { <-stopped }
 }
 
 func (a *applier) flushResults() {
-	if len(a.results) > 0 {
-		a.Report(Report{Results: a.results})
-	}
+	a.mu.Lock()
+	results := a.results
 	a.results = nil
-	a.reported = time.Now()
+	a.mu.Unlock()
+	for batch := range slices.Chunk(results, maxBatch) {
+		a.Report(Report{Results: batch})
+	}
 }
 
 // hold keeps the directories of a name from gaining permissions.

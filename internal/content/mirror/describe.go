@@ -84,7 +84,8 @@ func (r *Round) check(plan *tree.Plan, local []tree.Local) {
 func (r *Round) countBlindly(local []tree.Local) int {
 	literal := slices.DeleteFunc(slices.Clone(r.Excludes), func(p Pattern) bool { return strings.ContainsAny(p.Glob, "*?[{") })
 	for i := range local {
-		if l := &local[i]; l.Owner != tree.Own && r.Listing.Get(l.Name) == nil && !literal.Cover(l.Name, l.Kind == tree.Dir) {
+		l, isDir := &local[i], local[i].Kind == tree.Dir
+		if l.Owner != tree.Own && r.Listing.Get(l.Name) == nil && !literal.Cover(l.Name, isDir) && r.Tree.Keeper.Refusal(r.Tree.Name(l.Name), isDir) == nil {
 			return 1
 		}
 	}

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"encoding/json"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -47,11 +48,21 @@ func (all Patterns) Cover(name string, isDir bool) bool {
 	return false
 }
 
-// areValid reports whether the patterns of a peer are well-formed.
+// maxExpansions limits the patterns of a peer once their braces are expanded, and so the time to match a name.
+const maxExpansions = 10_000
+
+// areValid reports whether the patterns of a peer are well-formed, and few enough.
 func (all Patterns) areValid() bool {
-	return !slices.ContainsFunc(all, func(p Pattern) bool {
-		return strings.Count(p.Glob, ",") > MaxAlternatives || !doublestar.ValidatePattern(p.Glob)
-	})
+	expansions := 0.0
+	for _, p := range all {
+		// There are the most if all braces have equally many alternatives.
+		braces, commas := float64(max(1, strings.Count(p.Glob, "{"))), float64(strings.Count(p.Glob, ","))
+		expansions += math.Pow(1+commas/braces, braces)
+		if expansions > maxExpansions || !doublestar.ValidatePattern(p.Glob) {
+			return false
+		}
+	}
+	return true
 }
 
 // String returns the patterns as in tree.Feeder.Excludes.

@@ -110,7 +110,7 @@ func (r *Receiver) serve(ctx context.Context, call *service.Request) ([]byte, er
 	case errors.Is(err, filemq.ErrDeclined):
 		return nil, service.Fail(codeDeclined, err.Error())
 	case errors.Is(err, errUnreachable), errors.Is(err, context.Canceled), errors.Is(err, filestore.ErrMoved), errors.Is(err, fs.ErrClosed), errors.Is(err, zyre.ErrClosed):
-		return nil, service.ErrBusy // The sender tries again.
+		return nil, service.Fail(codeLost, err.Error())
 	case errors.Is(err, ErrOtherSender), errors.Is(err, ErrOtherSource):
 		err = fmt.Errorf("nothing was changed, because %w: choose another name with --as, or take the directory over with --force", err)
 	}

@@ -91,7 +91,9 @@ func (s *keptSession) update(ctx context.Context, from remote, ids []byte) (tree
 		if pages[i] = known[tree.PageID(ids[i*len(tree.PageID{}):])]; pages[i].Data == nil {
 			missing = append(missing, i)
 		}
-		size.add(&pages[i])
+		if size.add(&pages[i]); size.isTooLarge() {
+			return nil, tree.ErrMalformed
+		}
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

@@ -59,6 +59,7 @@ type Summary struct {
 	Declined int `json:"declined,omitempty"`
 	Waiting  int `json:"waiting,omitempty"` // includes the outcome Changed
 
+	IsSource bool     `json:"source,omitempty"`  // the copy is the source itself, so the round has done nothing
 	Unnamed  int      `json:"unnamed,omitempty"` // for a check, the surplus entries that are not the sender's
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -56,6 +56,7 @@ var rivalErrors = map[tree.Rivalry]error{tree.OtherSource: ErrOtherSource, tree.
 func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	if r.Tree.IsSource {
 		r.summary.warn("nothing is copied there, because its %s is the source itself", r.Top, []string{""})
+		r.summary.IsSource = true
 		return &r.summary, nil
 	}
 	rivals, rivalry, err := r.findRivals()
@@ -144,10 +145,7 @@ func (r *Round) setPolicy() {
 // setRights completes the policy with what depends on the history of the directory.
 func (r *Round) setRights() {
 	r.policy.Exact = r.Tree.Policy.Exact && r.feeder.IsOwner && r.Tree.IsSenders
-	r.policy.InTheWay = r.Tree.Policy.InTheWay
-	if !r.Tree.IsSenders {
-		r.policy.InTheWay = tree.Keep
-	}
+	r.policy.KeepsUsers = !r.Tree.IsSenders
 	switch {
 	case r.IsPlain:
 		r.policy.Unmarked = tree.Keep

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"io"
 	"io/fs"
 	"maps"
@@ -70,7 +71,7 @@ func (s *Sender) Close() {
 func (s *Sender) SentBytes() uint64 { return s.sent.Load() }
 
 // Sync has a receiver perform a round, and passes its news to report. Only one may run for each receiver.
-// If the receiver refuses, the error is a *service.Failure: see IsDeclined.
+// If the receiver refuses, the error is a *Refusal. After any other, it may answer another request.
 func (s *Sender) Sync(ctx context.Context, to zyre.ID, key curve.Key, req Request, source *Snapshot, report func(Report)) (*Summary, error) {
 	req.Disks = source.Disks
 	req.Bare = source.Bare
@@ -93,6 +94,9 @@ func (s *Sender) Sync(ctx context.Context, to zyre.ID, key curve.Key, req Reques
 	}
 	budget := maxListingBytes // A receiver reports each entry, and what else it has, about once.
 	for part, err := range s.mesh.Stream(ctx, access.MirrorService, slices.Concat(head, []byte("\n"), paged.pages.IDs()), onlyTo(to, key)...) {
+		if failure, ok := errors.AsType[*service.Failure](err); ok && slices.Contains(finalCodes, failure.Code) {
+			return nil, &Refusal{failure.Text, failure.Code == codeDeclined}
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -104,11 +108,17 @@ func (s *Sender) Sync(ctx context.Context, to zyre.ID, key curve.Key, req Reques
 			return news.Summary, nil
 		}
 	}
-	return nil, service.Fail(codeMalformed, errMalformed.Error())
+	return nil, &Refusal{Reason: errMalformed.Error()}
 }
 
-// IsDeclined reports whether a receiver has answered that it wants no files from this sender.
-func IsDeclined(failure *service.Failure) bool { return failure.Code == codeDeclined }
+// A Refusal is the error of a round that is not worth repeating.
+type Refusal struct {
+	Reason     string
+	IsDeclined bool // the receiver wants no files from this sender
+}
+
+// Error implements error.
+func (r *Refusal) Error() string { return r.Reason }
 
 // IsServing reports whether the owner of a key is in a round.
 func (s *Sender) IsServing(key curve.Key) bool {
@@ -156,7 +166,7 @@ func (s *Sender) serve(ctx context.Context, call *service.Request) ([]byte, erro
 	for rest := call.Body[1:]; len(rest) > 0; {
 		number, n := binary.Varint(rest)
 		if n <= 0 || number < 0 || len(numbers) == 2*maxWants {
-			return nil, service.Fail(codeMalformed, errMalformed.Error())
+			return nil, errMalformed
 		}
 		numbers = append(numbers, number)
 		rest = rest[n:]

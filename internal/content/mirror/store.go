@@ -46,6 +46,7 @@ func (a *applier) store(ctx context.Context) error {
 	if needs > 0 {
 		a.Report(Report{Needs: needs})
 	}
+	defer a.keepReporting()()
 	todo := a.reuse(ctx, a.plan.Put, false)
 	for _, r := range a.plan.Clear {
 		a.pin(r.Name)
@@ -370,7 +371,7 @@ func (a *applier) finish(put tree.Put, had int64, err error) {
 		a.summary.Had++
 	default:
 		a.summary.Sent++
-		a.addResult(Result{Name: put.Name, Outcome: Stored, Had: had})
+		a.results = append(a.results, Result{Name: put.Name, Outcome: Stored, Had: had})
 	}
 	a.mu.Unlock()
 	switch {

@@ -3,7 +3,6 @@ package mirror
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"io"
 	"iter"
 	"time"
@@ -44,9 +43,14 @@ const (
 	codeDeclined  = 403
 	codeNotFound  = 404
 	codeRefused   = 409
+	codeTooLarge  = 413
+	codeLost      = 503 // the round was interrupted
 )
 
-var errMalformed = errors.New("malformed message of a mirror")
+// finalCodes are those of a Refusal.
+var finalCodes = []int{codeMalformed, codeDeclined, codeRefused, codeTooLarge}
+
+var errMalformed = service.Fail(codeMalformed, "malformed message of a mirror")
 
 func onlyTo(id zyre.ID, key curve.Key, more ...service.CallOption) []service.CallOption {
 	return append(more, service.To(id), service.ToKey(key), service.NoWait())

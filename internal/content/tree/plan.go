@@ -309,7 +309,7 @@ func (p *planner) mustWait(pair Pair) bool {
 // replace decides about a file that has other content in the copy.
 func (p *planner) replace(pair Pair) {
 	e, l := pair.Entry, pair.Old
-	action := p.obstacle(l, !e.IsLink() && !l.IsLink())
+	action := p.obstacle(l, !e.IsLink() && !l.IsLink() && !l.WasLink)
 	switch action {
 	case Keep:
 		p.block(pair)

@@ -18,6 +18,7 @@ type Local struct {
 	Owner      Owner
 	Mark       Mark
 	IsModified bool   // it differs from its receipt
+	WasLink    bool   // its receipt is that of a link
 	IsPinned   bool   // it cannot be moved, as a mount point cannot
 	LostDisk   string // the tag of the disk that its source was on, if another one is there now
 }
@@ -51,14 +52,15 @@ const (
 
 // Policy is what the two ends of a mirror have agreed to. Its functions must not be nil.
 type Policy struct {
-	Overwrite bool   // see MayReplace
-	Exact     bool   // the user's files and modified copies are set aside wherever they differ from the source
-	InTheWay  Action // for those of them whose place the source needs; never Delete
-	Unmarked  Action // for the sender's copies that the source lacks, unless they are Marked
-	TakesOver bool   // identical files that are Yielded become the sender's
-	HasTimes  bool   // a copy follows a change of only the time
-	HasGroups bool   // and one of only the group
-	Growth    Growth
+	Overwrite  bool   // see MayReplace
+	Exact      bool   // the user's files and modified copies are set aside wherever they differ from the source
+	InTheWay   Action // for those of them whose place the source needs; never Delete
+	KeepsUsers bool   // InTheWay applies only to modified copies
+	Unmarked   Action // for the sender's copies that the source lacks, unless they are Marked
+	TakesOver  bool   // identical files that are Yielded become the sender's
+	HasTimes   bool   // a copy follows a change of only the time
+	HasGroups  bool   // and one of only the group
+	Growth     Growth
 
 	// Ignores reports whether a name is excluded, or is not the sender's to publish. Nothing happens to it.
 	Ignores func(name string, isDir bool) bool
@@ -96,7 +98,7 @@ func (p *Policy) obstacle(l *Local, isSameKind bool) Action {
 		return Keep
 	case l.Kind == File && MayReplace(l.Owner, l.IsModified, p.Overwrite && isSameKind && !p.Exact):
 		return Delete
-	case !p.isUsers(l):
+	case !p.isUsers(l) || (p.KeepsUsers && l.Owner == User):
 		return Keep
 	case p.Exact:
 		return SetAside

@@ -104,6 +104,14 @@ func TestAnInterruptedRoundListsTheRemainingFiles(t *testing.T) {
 	wantError(t, r.checkStopped(r.scanAll(t)), "stopped before "+r.Dest+" had outdated, sub/new;")
 }
 
+func TestAFailureThatARoundHasOnlyCountedFailsTheRun(t *testing.T) {
+	t.Parallel()
+	r := newRun(t, &Mirror{})
+	r.copied = r.scanAll(t)
+	r.missing = r.findMissing(r.copied, &mirror.Summary{Failed: 1}, nil)
+	wantError(t, r.checkCopied(), "could not copy")
+}
+
 func wantError(t *testing.T, err error, start string) {
 	t.Helper()
 	if err == nil || !strings.HasPrefix(err.Error(), start) {

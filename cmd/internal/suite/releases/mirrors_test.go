@@ -39,7 +39,9 @@ func TestAMirrorNeedsThisReleaseAtBothEnds(t *testing.T) {
 		for _, flag := range []string{"--check=false", "--check"} {
 			args := append([]string{"publish", "app", "--mirror", "--expect=nas", "--port=-1", wait, flag}, m.flags...)
 			printed, err := m.command(b, args...).CombinedOutput()
-			if advice := string(printed); err == nil || (!strings.Contains(advice, "after 0.10.0") && !strings.Contains(advice, "upgrade")) {
+			hasAdvice := strings.Contains(string(printed), "after 0.10.0") || strings.Contains(string(printed), "upgrade")
+			asksNothing := b != current && flag == "--check" // That release gives up before the receiver can answer.
+			if err == nil || (!hasAdvice && !asksNothing) {
 				m.Errorf("%s: got %v, want a failure that says what to upgrade:\n%s", flag, err, printed)
 			}
 		}

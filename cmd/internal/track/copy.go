@@ -25,7 +25,7 @@ type trackedCopy struct {
 	receipts *fileguard.Receipts
 	dir      string
 	events   *transfer.Queue
-	tree     *filestore.Tree // of the present round
+	tree     *filestore.Tree // the present round's view
 }
 
 func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCopy, error) {

@@ -39,7 +39,7 @@ type trackRun struct {
 	startClock func()
 
 	session  mirror.Session
-	copied   *mirror.Snapshot // of the last round that has ended
+	copied   *mirror.Snapshot // what the last finished round has copied
 	missing  map[string]bool  // the names that have failed in it, and those that have been changing in all rounds
 	warnings []string         // those of the last round that has examined everything, and all since
 	deleted  int

@@ -40,7 +40,7 @@ type trackedSource struct {
 	previous map[string]bool   // the files that it had when an earlier run ended
 	wasSeen  func(string) bool // see filestore.Tree; may be nil
 	open     *os.File          // keeps another directory from getting its inode
-	info     fs.FileInfo       // of open
+	info     fs.FileInfo       // describes open
 	report   func(filestore.Skipped)
 
 	// These belong to the goroutine that scans.

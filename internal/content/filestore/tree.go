@@ -114,7 +114,8 @@ func (t *Tree) Feeders() (all []tree.Feeder, err error) {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if s.feeders == nil {
-		if s.feeders, err = appendfile.Open[tree.Feeder](s.cfg.Dir, filepath.FromSlash(feedersName), nil); err != nil {
+		s.feeders, err = appendfile.Open[tree.Feeder](s.cfg.Dir, filepath.FromSlash(feedersName), nil)
+		if err != nil {
 			return nil, err
 		}
 		s.feeders.Damage().Report(s.log, "a mirror from another source may not be refused")

@@ -33,7 +33,7 @@ type Digests struct {
 	TrustsTimes bool
 
 	path   string // "" if they are not stored
-	prefix string // of the stored paths
+	prefix string // begins the stored paths
 
 	mu        sync.Mutex
 	records   map[string]digestRecord // guarded by mu; by name

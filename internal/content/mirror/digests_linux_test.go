@@ -3,6 +3,8 @@ package mirror
 import (
 	"crypto/sha256"
 	"io/fs"
+	"os"
+	"regexp"
 	"syscall"
 	"testing"
 	"testing/fstest"
@@ -11,6 +13,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
+// loadSample loads the digests of the directory whose path is in a sample.
+func loadSample(path string) *Digests {
+	dir := regexp.MustCompile(`(/[\w.]+)+/mirrors/site`).Find(check.Must(os.ReadFile(path)))
+	return LoadDigests(path, string(dir))
+}
+
 // The samples are from the archives of the releases in cmd/zyre/testdata/stored. Never rewrite them. No copy of a file
 // has the original's inode and change time, so the test supplies those from the archive's output/mirror-stat.
 func TestTheDigestsOfRelease10AreUsed(t *testing.T) {
@@ -18,7 +26,7 @@ func TestTheDigestsOfRelease10AreUsed(t *testing.T) {
 		modified = 1799419730_879374874
 		changed  = 1799423330_876236852
 	)
-	d := LoadDigests("testdata/digests-4715233", "/tmp/tmp.RNIzzZydA0/mirrors/site")
+	d := loadSample("testdata/digests-4715233")
 	inodes := map[string]uint64{"kept": 9979604, "deleted": 9979761}
 	check.Equal(t, "the records", len(d.Names()), len(inodes))
 	for name, inode := range inodes {
@@ -36,6 +44,6 @@ func TestTheDigestsOfRelease10AreUsed(t *testing.T) {
 }
 
 func TestTheDigestsOfRelease8AreNotTrusted(t *testing.T) {
-	d := LoadDigests("testdata/digests-daa147d", "/tmp")
+	d := loadSample("testdata/digests-daa147d")
 	check.Equal(t, "records that may have missed a write through a mapping", len(d.Names()), 0)
 }

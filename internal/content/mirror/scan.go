@@ -212,8 +212,9 @@ func (c *scan) addFile(name string, info fs.FileInfo, isFollowed bool) {
 		access := disk.AccessOf(info).Behind(sourcedirs.LimitOf(at, at))
 		e.Mode = access.Mode.Perm()
 	}
-	var isKnown bool
-	if e.Digest, isKnown = c.Digests.Recall(name, info); !isKnown {
+	digest, isKnown := c.Digests.Recall(name, info)
+	e.Digest = digest
+	if !isKnown {
 		c.unread = append(c.unread, unreadFile{at: len(c.found), info: info})
 	}
 	c.found = append(c.found, e)

@@ -51,9 +51,9 @@ type Source struct {
 	watch      *filestore.Watch
 	hasWarned  bool              // that the watch is incomplete
 	changing   map[string]change // the files that are not settled
-	nextScan   time.Time         // of everything
-	nextReread time.Time         // of the files whose versions may miss a write
-	nextSave   time.Time         // of the digests
+	nextScan   time.Time         // when everything is scanned again
+	nextReread time.Time         // when the files are read again whose versions may miss a write
+	nextSave   time.Time         // when the digests may be saved again
 
 	mu      sync.Mutex
 	doubted map[string]bool // guarded by mu; see Doubt
@@ -129,7 +129,8 @@ func (s *Source) Scan(ctx context.Context) (*Snapshot, error) {
 	next.Disks, next.Bare = s.disks()
 	tops := s.takeChanges(root, next.Disks, began)
 	isFull := slices.Contains(tops, "")
-	if next.Listing, err = s.list(ctx, tops); err == nil && !s.MayBeEmpty {
+	next.Listing, err = s.list(ctx, tops)
+	if err == nil && !s.MayBeEmpty {
 		err = CheckSource(s.Dir)
 	}
 	if after, _ := s.disks(); err == nil && !maps.Equal(after, next.Disks) {

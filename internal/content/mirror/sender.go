@@ -184,7 +184,8 @@ func (s *Sender) serve(ctx context.Context, call *service.Request) ([]byte, erro
 	case call.Body[0] == getFiles && !r.claim.IsCheck:
 		err = s.writeFiles(w, r, numbers)
 	}
-	return w.take(), cmp.Or(err, w.err)
+	w.flush() // A long return value would arrive in several chunks.
+	return nil, cmp.Or(err, w.err)
 }
 
 func (r *servedRound) writePages(w *itemWriter, numbers []int64) error {

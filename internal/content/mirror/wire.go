@@ -78,24 +78,24 @@ func (w *itemWriter) add(content io.Reader) (size int64) {
 		n, _ = io.ReadFull(content, w.part[at:cap(w.part)]) // The receiver notices that bytes are missing.
 		w.part = binary.BigEndian.AppendUint32(w.part, uint32(n))[:at+n]
 		if len(w.part) >= chunkSize {
-			w.err = w.call.Send(w.ctx, w.take())
+			w.flush()
 		}
 	}
 	return size
 }
 
-// take returns the next part of the response.
-func (w *itemWriter) take() []byte {
+// flush sends what has been written as one part of the response.
+func (w *itemWriter) flush() {
 	part := w.part
-	if len(part) <= 1 {
-		return nil
+	if len(part) <= 1 || w.err != nil {
+		return
 	}
 	w.part = part[:1]
 	packed, ok := w.packer.Pack(append(w.packed[:0], packedPart), part[1:])
 	if w.packed = packed; ok {
-		return packed
+		part = packed
 	}
-	return part
+	w.err = w.call.Send(w.ctx, part)
 }
 
 // An itemReader reads the present item of such a response.

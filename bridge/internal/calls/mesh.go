@@ -14,13 +14,17 @@ type mesh struct {
 	offers      map[string][]zre.ID // by service; sorted
 	bridges     map[zre.ID][]string // with their groups of bridges
 	answersKeys map[zre.ID]bool     // the members of naming.KeysGroup
+	stopping    map[zre.ID]bool     // the members of naming.StoppingGroup
 	closed      bool                // see MeshClosed
 
 	mayServe func(peer zre.ID, service string) bool // see Config
 }
 
 func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
-	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, answersKeys: map[zre.ID]bool{}, mayServe: mayServe}
+	m := mesh{
+		offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, mayServe: mayServe,
+		answersKeys: map[zre.ID]bool{}, stopping: map[zre.ID]bool{},
+	}
 	for _, name := range names {
 		m.offers[name] = nil
 	}
@@ -34,8 +38,11 @@ func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
 	if group == BusyGroup || strings.HasPrefix(group, naming.BridgeGroup) {
 		e.mesh.noteBridge(peer, group, joined)
 	}
-	if group == naming.KeysGroup {
+	switch group {
+	case naming.KeysGroup:
 		e.mesh.answersKeys[peer] = joined
+	case naming.StoppingGroup:
+		e.mesh.stopping[peer] = joined
 	}
 	name, isService := engine.ServiceOf(group)
 	peers, crosses := e.mesh.offers[name]
@@ -65,6 +72,7 @@ func (m *mesh) noteBridge(peer zre.ID, group string, joined bool) {
 func (e *Engine) Exited(peer zre.ID) {
 	delete(e.mesh.bridges, peer)
 	delete(e.mesh.answersKeys, peer)
+	delete(e.mesh.stopping, peer)
 	for name := range e.mesh.offers { // in any order
 		e.Offers(peer, engine.Group(name), false)
 	}

@@ -144,10 +144,14 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 }
 
 // instanceOfKey returns the instance that previously received a run's idempotency key, if it still
-// offers the service or answers its keys.
+// offers the service or answers its keys. A new key avoids the instances that are stopping.
 func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
 	id, _ := e.keyInstances.find(r.Name, r.Key)
 	if !slices.Contains(instances, id) && !e.mesh.answersKeys[id] {
+		staying := slices.DeleteFunc(slices.Clone(instances), func(id zre.ID) bool { return e.mesh.stopping[id] })
+		if len(staying) > 0 {
+			instances = staying
+		}
 		id = rendezvousChoice(r.Key, instances, func(id zre.ID) []byte { return id[:] })
 	}
 	e.keyInstances.add(r.began, r.Name, r.Key, id)

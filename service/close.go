@@ -268,7 +268,17 @@ func (m *Mesh) linger() {
 	brief, cancelBrief := context.WithTimeout(ctx, memberLinger+trips)
 	defer cancelBrief()
 	m.waitUntil(brief, m.pacer.Synced)
-	m.waitUntil(ctx, m.pacer.CallersSynced)
+	hadTime := ctx.Err() == nil // Otherwise, even a healthy caller may not have answered yet.
+	var awaited []zyre.ID
+	m.waitUntil(ctx, func() bool {
+		awaited = m.pacer.UnsyncedCallers()
+		return len(awaited) == 0
+	})
+	for _, id := range awaited {
+		if p, ok := m.node.Peer(id); ok && hadTime {
+			m.log.Load().Warn("closing was delayed by a recent caller that does not answer", "peer", p.Name)
+		}
+	}
 	_ = clock.Sleep(ctx, time.Until(left.Add(trips)))
 }
 

@@ -32,8 +32,8 @@ func (o callOptions) with(opts []CallOption) callOptions {
 }
 
 // Idempotent declares that it is safe to run the call more than once. If the instance disconnects, the
-// call is then retried on another instance. It is also retried if its handler is canceled because the service
-// or node closes. If there is no other instance, it waits for the next one.
+// call is then retried on another instance. Unless it has [To], it is also retried if its handler is canceled because
+// the service or node closes. If there is no other instance, it waits for the next one.
 //
 // The call does not wait for a dead host to expire. Once its instance has failed a PING (see zyre.Silent),
 // it is also sent to another instance, if there is one. The first success cancels the other attempt, and a

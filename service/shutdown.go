@@ -223,8 +223,9 @@ func (s *Service) lastChance(mayBeNeeded bool) mono.Time {
 
 func withMargin(d time.Duration) time.Duration { return d + d/4 }
 
-// isInHandler reports whether a call with ctx is made on behalf of a handler. The caller must hold mu.
-func (m *Mesh) isInHandler(ctx context.Context) bool {
+// isNested reports whether a call with ctx may be part of the work that Shutdown is waiting for: a handler, or a layer
+// that is newer than all endpoints. The caller must hold mu.
+func (m *Mesh) isNested(ctx context.Context) bool {
 	if RequestOf(ctx) != nil {
 		return true
 	}
@@ -232,7 +233,7 @@ func (m *Mesh) isInHandler(ctx context.Context) bool {
 		return false // Identifying the goroutine is too slow for every call.
 	}
 	c := m.callbacks[goroutine.Current()]
-	return c != nil && c.running != nil
+	return len(m.reached) == 0 || (c != nil && c.running != nil)
 }
 
 var errEndpointClosed = errtext.New("this node is shutting down, and has closed the endpoint", ErrNoInstance, zyre.ErrClosed)

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -141,6 +143,49 @@ func TestACallerThatIsSwitchedOffDoesNotFailShutdown(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		ann.PowerOff()
 		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 9*time.Second)))
+	})
+}
+
+func TestShutdownNamesACallerThatIsSwitchedOff(t *testing.T) {
+	for _, c := range []struct {
+		timeout  time.Duration
+		want     string
+		warnings int
+	}{
+		{10 * ms, "after services had used up the time", 0},
+		{3 * time.Second, "after services had used up the time", 1},
+		{4500 * ms, "before all peers had confirmed its exit", 1},
+	} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			var log strings.Builder
+			hosts := meshtest.AddLinked(lan, zyretest.Link{}, "ann", "cat")
+			bob := meshtest.AddHostWith(lan, "bob", zyre.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+			serve(t, bob.Mesh, "job", answersAs("bob"))
+			for _, caller := range hosts {
+				resultOf(caller, "job", "")
+			}
+			time.Sleep(10 * time.Second)
+			hosts[0].PowerOff()
+			err := bob.Mesh.Node().Shutdown(within(t, c.timeout))
+			check.Equal(t, fmt.Sprint(err), strings.Contains(fmt.Sprint(err), c.want), true)
+			check.Equal(t, "warnings in "+log.String(), strings.Count(log.String(), "a recent caller"), c.warnings)
+			check.Equal(t, "about ann", strings.Count(log.String(), "peer=ann"), c.warnings)
+		})
+	}
+}
+
+func TestANewerLayerCanCallAnEndpointThatHasClosedToOtherNodes(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "save", answersAs("bob"))
+		resultOf(ann, "save", "5s")
+		bob.Mesh.Node().OnShutdown("HTTP", func(ctx context.Context) error {
+			time.Sleep(time.Second)
+			_, err := ann.Mesh.Call(ctx, "save", nil, service.NoWait())
+			check.Equal(t, "closed to others", errors.Is(err, service.ErrNoInstance), true)
+			_, err = bob.Mesh.Call(ctx, "save", nil)
+			return err
+		})
+		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 5*time.Second)))
 	})
 }
 

@@ -123,7 +123,7 @@ type teardown struct {
 	done        chan struct{}
 	err         error // set before done is closed
 
-	delay string // names the layer that was closing when the deadline passed
+	delay string // describes what was in progress when the deadline passed
 }
 
 // start closes the layers and the node in the background. ctx is the result of cancelIfExpired for given.
@@ -148,6 +148,9 @@ func (s *teardown) start(ctx, given context.Context, n *Node) {
 		}
 		s.err = s.closeLayers(layerCtx, n)
 		if err := n.Close(nodeCtx); err != nil {
+			if !errors.Is(err, ErrUnconfirmed) && s.delay == "" {
+				s.delay = " before all peers had confirmed its exit"
+			}
 			s.err = errors.Join(s.err, fmt.Errorf("zyre: closing the node%s: %w", s.delay, err))
 		}
 		if errors.Is(s.err, context.Canceled) && errors.Is(given.Err(), context.DeadlineExceeded) {

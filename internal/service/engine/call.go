@@ -25,7 +25,7 @@ type Request struct {
 	Idempotent bool          // the call may run twice, so it is retried if its instance exits or falls silent
 	NoWait     bool          // fail immediately if there is no instance, or if all are busy
 	Stream     bool          // the response is read piece by piece instead of being buffered
-	IsNested   bool          // a handler of this node makes the call
+	IsNested   bool          // a handler or a closing layer of this node makes the call
 }
 
 // Call is a call in progress.

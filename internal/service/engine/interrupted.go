@@ -11,11 +11,11 @@ const closingWord = "closing"
 // serviceEnded reports that the engine has canceled a handler.
 var serviceEnded = &Failure{CodeFailed, naming.ErrServiceEnded.Error()}
 
-// interrupted continues an attempt as if its instance had exited, if the call is idempotent. Otherwise, the
-// attempt fails with an error that matches naming.ErrInterrupted.
+// interrupted continues an attempt as if its instance had exited, if the call is idempotent and may go to any
+// instance. Otherwise, the attempt fails with an error that matches naming.ErrInterrupted.
 func (e *Engine) interrupted(a *Call, f *Failure) {
 	c := a.root()
-	if !c.req.Idempotent {
+	if !c.req.Idempotent || !c.req.To.IsZero() { // The next instance usually has another ID.
 		e.failAttempt(a, naming.Interrupted(f))
 		return
 	}

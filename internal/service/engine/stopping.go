@@ -83,7 +83,7 @@ func (e *Engine) HasOuterCalls(o *Offer) bool {
 	return hasOrphans || slices.ContainsFunc(o.answers, func(a *Answer) bool { return !e.isNested(a.peer.id, a.id) })
 }
 
-// isNested reports whether an incoming call is from a handler of this node.
+// isNested reports whether an incoming call is from a handler or a closing layer of this node.
 func (e *Engine) isNested(caller zre.ID, id string) bool {
 	if caller != e.cfg.ID {
 		return false

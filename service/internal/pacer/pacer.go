@@ -209,14 +209,14 @@ func (e *Pacer) Synced() bool {
 	return true
 }
 
-// CallersSynced is like Synced, but ignores the peers that have only synchronized maps.
-func (e *Pacer) CallersSynced() bool {
+// UnsyncedCallers returns the peers that Synced waits for, except for those that have only synchronized maps.
+func (e *Pacer) UnsyncedCallers() (ids []zre.ID) {
 	for _, p := range e.peers { // in any order
 		if p.syncing && !p.isOnlyMember {
-			return false
+			ids = append(ids, p.id)
 		}
 	}
-	return true
+	return ids
 }
 
 // MayBeProbed reports whether the Sync of any peer could probe this node.

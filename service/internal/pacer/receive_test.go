@@ -203,7 +203,7 @@ func TestSyncTellsTheMembersOfAMapFromCallers(t *testing.T) {
 		receive(e, 0, "CALL c "+name+"\n\n")
 		receive(e, 0, "CALL d map/a.sync\n\n")
 		e.Sync(0)
-		check.Equal(t, name+": synced", e.CallersSynced(), isMember)
+		check.Equal(t, name+": synced", len(e.UnsyncedCallers()) == 0, isMember)
 		check.Equal(t, name+": upkeep", e.Effects().Replies[0].IsUpkeep, true)
 	}
 }

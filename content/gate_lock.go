@@ -10,26 +10,25 @@ import (
 
 func (v inboxView) SetLock(lock hooks.Lock) { v.c.gate.lock = lock }
 
-// lock is like lockPath. If next is zero, the owner's change counts as a pending deletion until unlock is called.
-func (b *inbox) lock(ctx context.Context, name string, next filemq.SHA256) (unlock func(isStored bool), hasWaited bool, err error) {
-	if !next.IsZero() || !b.isGated() || !b.owns(name) {
-		return b.lockPath(ctx, name, next)
-	}
+// lockDeletion is like lockPath. The owner's change counts as a pending deletion until unlock is called.
+func (b *inbox) lockDeletion(ctx context.Context, name string) (unlock func(), err error) {
 	deletions, done := &b.rights.c.gate.deletions, make(chan struct{})
-	deletions.Store(name, done)
-	release, hasWaited, err := b.lockPath(ctx, name, next)
+	if b.isGated() && b.owns(name) {
+		deletions.Store(name, done)
+	}
+	release, _, err := b.lockPath(ctx, name, filemq.SHA256{})
 	end := func() {
 		deletions.CompareAndDelete(name, done)
 		close(done)
 	}
 	if err != nil {
 		end()
-		return nil, hasWaited, err
+		return nil, err
 	}
-	return func(isStored bool) {
-		release(isStored)
+	return func() {
+		release(false)
 		end()
-	}, hasWaited, nil
+	}, nil
 }
 
 // pendingDeletion returns a channel that is closed when the deletion of a file has ended, or nil if there is none.

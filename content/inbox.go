@@ -62,11 +62,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	_ = b.rights.identify(ctx) // Each change asks again, and reports the error.
 	// A command's own results cover its files.
 	hidesModified := b.rights.c.opt.Overwrite || (b.rights.claim().IsSingleRun && !b.rights.c.gate.hasCommand())
-	// These are read in the order in which a version passes through them, so that it is in one of the lists.
-	arriving := b.rights.c.departures.pending()
-	for name, next := range b.incoming.versions() {
-		addVersion(arriving, name, next)
-	}
+	arriving := b.rights.c.arriving() // first, so that a version that is stored meanwhile is in one of the lists
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
 		st.Entries = nil // the transfers then fail, which informs both ends
@@ -241,11 +237,11 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.Moved(); err != nil {
 		return err
 	}
-	unlock, _, err := b.lock(ctx, name, filemq.SHA256{})
+	unlock, err := b.lockDeletion(ctx, name)
 	if err != nil {
 		return err
 	}
-	defer unlock(false)
+	defer unlock()
 	return b.rule().Delete(ctx, name, at, filemq.ErrDeclined)
 }
 

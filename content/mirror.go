@@ -212,11 +212,11 @@ func (k *keeper) SetModes(ctx context.Context, e filemq.Entry) error {
 
 func (k *keeper) Change(ctx context.Context, name string, change func() error) error {
 	k.clear(ctx, name)
-	unlock, _, err := k.lock(ctx, name, filemq.SHA256{})
+	unlock, err := k.lockDeletion(ctx, name)
 	if err != nil {
 		return err
 	}
-	defer unlock(false)
+	defer unlock()
 	if err := cmp.Or(k.Refusal(name, k.senders.IsDir(name)), k.rights.checkHidden(name), k.Moved()); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
@@ -22,37 +24,21 @@ type publishedDirs struct {
 	outbox sourcedirs.Dirs
 	copies sync.Map // a set of the names whose files are private copies, so that their modes mean nothing
 
-	mu      sync.Mutex
-	current *dirList // guarded by mu; nil before the first call of get or set
+	current atomic.Pointer[dirList] // nil before the first call of publishDirs
 }
 
 // dirList is one version of the published directories. It is never modified.
 type dirList struct {
-	modes    map[string]disk.Access // by name in the outbox
-	empty    []string
-	outbox   *sourcedirs.Dirs // has the directories that modes lacks
-	replaced context.Context  // ends when there is a newer list
-	replace  context.CancelFunc
+	modes  map[string]disk.Access // by name in the outbox
+	empty  []string
+	outbox *sourcedirs.Dirs // has the directories that modes lacks
 }
 
-func (d *publishedDirs) newList() *dirList {
-	l := &dirList{modes: map[string]disk.Access{}, outbox: &d.outbox}
-	l.replaced, l.replace = context.WithCancel(context.Background())
-	return l
-}
+func (d *publishedDirs) get() *dirList { return cmp.Or(d.current.Load(), &dirList{outbox: &d.outbox}) }
 
-func (d *publishedDirs) get() *dirList {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.current == nil {
-		d.current = d.newList()
-	}
-	return d.current
-}
-
-// set implements hooks.Content.PublishDirs.
-func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
-	next := d.newList()
+// publishDirs implements hooks.Content.PublishDirs. A new snapshot makes the servers send the changed modes.
+func (c *Content) publishDirs(groups []string, dirs []hooks.Dir) {
+	next := &dirList{modes: map[string]disk.Access{}, outbox: &c.dirs.outbox}
 	for _, group := range groups {
 		for _, dir := range dirs {
 			name, err := storeName(group, dir.Name)
@@ -69,26 +55,10 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 			}
 		}
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.current != nil {
-		d.current.replace()
+	c.dirs.current.Store(next)
+	if out := c.outbox.get(); out != nil {
+		out.Outdate()
 	}
-	d.current = next
-}
-
-// checkOutboxDir implements filestore.Config.OnDir. A new list makes the servers send the changed modes.
-func (d *publishedDirs) checkOutboxDir(name string) {
-	if !d.outbox.Check(name) {
-		return
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	next := d.newList()
-	next.modes = d.current.modes
-	next.empty = d.current.empty
-	d.current.replace()
-	d.current = next
 }
 
 // withParents adds the modes of the published directories to those of name.
@@ -131,15 +101,9 @@ func (s *sourceWithDirs) Snapshot(ctx context.Context) (filemq.State, error) {
 	return st, err
 }
 
-// Changes implements filemq.Source. It requests a new snapshot when the directories have changed.
+// Changes implements filemq.Source.
 func (s *sourceWithDirs) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(s.list.replaced, cancel)()
 	st, err := s.Source.Changes(ctx, after)
-	if s.list.replaced.Err() != nil {
-		return filemq.State{}, filemq.ErrRevision
-	}
 	s.addParents(st.Entries)
 	return st, err
 }

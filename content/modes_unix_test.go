@@ -27,10 +27,11 @@ func TestAnOutdatedFileIsNotAnnouncedAsPartOfAnOpenDirectory(t *testing.T) {
 	store := check.Must(filestore.Open(cfg))
 	defer store.Close()
 	check.NoError(t, store.Settle(t.Context()))
-	source := &sourceWithDirs{Source: store, dirs: &publishedDirs{}, parents: map[string]string{}}
+	var c Content
+	source := &sourceWithDirs{Source: store, dirs: &c.dirs, parents: map[string]string{}}
 	announce := func(mode os.FileMode) string {
 		hosttest.Chmod(t, dir+"/d", mode)
-		source.dirs.set([]string{""}, []hooks.Dir{{Name: "d", Info: check.Must(os.Stat(dir + "/d"))}})
+		c.publishDirs([]string{""}, []hooks.Dir{{Name: "d", Info: check.Must(os.Stat(dir + "/d"))}})
 		var all []string
 		for _, e := range check.Must(source.Snapshot(t.Context())).Entries {
 			mode, _, _ := strings.Cut(e.Modes[strings.IndexByte(e.Modes, '/')+1:], ":") // without its group

@@ -52,7 +52,7 @@ func (c *Content) openOutbox() (*filestore.Store, error) {
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)
 	} else {
-		cfg.OnDir = c.dirs.checkOutboxDir
+		cfg.OnDir = c.dirs.outbox.Check
 		o.store, err = filestore.Open(cfg)
 	}
 	if err != nil {

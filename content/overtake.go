@@ -5,9 +5,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 )
 
@@ -35,6 +37,27 @@ func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 	all := c.store.OpenParts()
 	for _, a := range inPieces {
 		all[a.name] = a.wanted().SHA256
+	}
+	return all
+}
+
+// arriving returns the digests of the versions that closing clients have yet to store, and of those that are being
+// downloaded. It reads them in the order in which a version passes through them. Different ones add up to zero.
+func (c *Content) arriving() map[string]filemq.SHA256 {
+	all := map[string]filemq.SHA256{}
+	add := func(name string, next filemq.SHA256) {
+		if other, isKnown := all[name]; isKnown && other != next {
+			next = filemq.SHA256{}
+		}
+		all[name] = next
+	}
+	for client := range c.departing.Range {
+		for path, next := range hooks.Of(client.(*filemq.Client)).Pending {
+			add(strings.TrimPrefix(path, "/"), next)
+		}
+	}
+	for name, next := range c.incoming.versions() {
+		add(name, next)
 	}
 	return all
 }

@@ -110,9 +110,9 @@ func (c *Content) disconnect(ctx context.Context, id publisherID) {
 	if s.client == nil {
 		return
 	}
-	closed := c.departures.add(s.client)
+	c.departing.Store(s.client, true)
 	c.working.Go(func() {
-		defer closed()
+		defer c.departing.Delete(s.client)
 		if err := s.client.Close(ctx); err != nil {
 			c.log.Warn("timed out closing the FILEMQ client", "peer", id.peer, "error", err)
 		}

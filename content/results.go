@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -36,7 +35,9 @@ func (c *Content) published(ctx context.Context, isPartial bool) iter.Seq[[]hook
 			if err != nil || !yield(files) {
 				return
 			}
-			_, err = out.Changes(ctx, st.Revision)
+			if _, err = out.Changes(ctx, st.Revision); errors.Is(err, filemq.ErrRevision) {
+				err = nil
+			}
 		}
 	}
 }
@@ -48,11 +49,9 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 	if notify == nil || !changesSubscription {
 		return
 	}
-	s := hooks.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected, IsIncomplete: ev.Behind}
-	s.Peer, _ = zyre.ParseID(ev.Client) // zero if the client does not run this library
-	group, name := splitPath(ev.Path)
-	s.Group = group
-	if name == "" || s.Ended { // a subscription to one file does not cover the others
+	s := hooks.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected}
+	s.Peer, _ = zyre.ParseID(ev.Client)                       // zero if the client does not run this library
+	if _, name := splitPath(ev.Path); name == "" || s.Ended { // a subscription to one file does not cover the others
 		notify(s)
 	}
 }
@@ -60,34 +59,24 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 // resume implements hooks.Content.Resume.
 func (c *Content) resume(peers ...zyre.ID) {
 	c.mu.Lock()
-	public, groups := c.server, c.groups
+	servers := []*filemq.Server{c.server, c.groups}
 	c.mu.Unlock()
 	var clients []string
 	for _, peer := range peers {
 		clients = append(clients, peer.String())
 	}
-	c.restrict(public, sendgate.Gate{Only: clients})
-	c.restrict(groups, sendgate.Gate{Only: clients})
-}
-
-// restrict adds the functions of hooks.ContentOptions to a gate, and applies that to a server, which may be nil.
-func (c *Content) restrict(server *filemq.Server, gate sendgate.Gate) {
-	if opt := hooks.Of(&c.opt); server != nil && opt.MaySend != nil {
-		gate.MaySend = gateFunc(opt.MaySend)
-		hooks.Of(server).Restrict(gate)
+	for _, server := range servers {
+		if server != nil {
+			hooks.Of(server).Resume(clients)
+		}
 	}
 }
 
-// gateFunc converts a function of hooks.ContentOptions, which may be nil.
-func gateFunc(ask func(zyre.ID, curve.Key, hooks.File) bool) sendgate.Func {
-	if ask == nil {
-		return nil
-	}
-	return func(client string, key curve.Key, path, sha256 string) bool {
-		peer, _ := zyre.ParseID(client) // zero if the client does not run this library
-		group, name := splitPath(path)
-		return ask(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
-	}
+// maySend implements verdict.Options.MaySend with hooks.ContentOptions.MaySend.
+func (c *Content) maySend(client string, key curve.Key, path, sha256 string) bool {
+	peer, _ := zyre.ParseID(client) // zero if the client does not run this library
+	group, name := splitPath(path)
+	return hooks.Of(&c.opt).MaySend(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
 }
 
 // inboxView implements hooks.Inbox.

@@ -77,26 +77,19 @@ func (k *inboxWriter) activeCommits() (serials []uint64) {
 }
 
 // pending implements hooks.FileClient.Pending.
-func (c *Client) pending() map[string][32]byte {
-	all := map[string][32]byte{}
-	add := func(sub int, name string, digest SHA256) {
-		path := engine.Join(c.paths[sub], name)
-		if other, isKnown := all[path]; isKnown && other != digest {
-			digest = SHA256{}
-		}
-		all[path] = digest
-	}
+func (c *Client) pending(yield func(string, [32]byte) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, op := range slices.Concat(c.writer.todo, c.writer.queue) {
-		if op.Entry.Path != "" {
-			add(op.Sub, op.Entry.Path, op.Entry.SHA256)
+		if op.Entry.Path != "" && !yield(engine.Join(c.paths[op.Sub], op.Entry.Path), op.Entry.SHA256) {
+			return
 		}
 	}
 	for _, running := range c.writer.commits {
-		add(running.sub, running.path, running.digest)
+		if !yield(engine.Join(c.paths[running.sub], running.path), running.digest) {
+			return
+		}
 	}
-	return all
 }
 
 // write returns once this or another goroutine has performed all queued keeps. It must wait, because

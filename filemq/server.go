@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -40,7 +39,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe
-	hooks.Of(s).Restrict = s.restrict
+	hooks.Of(s).Resume = s.resume
 	l, err := link.Listen(ctx, cfg.Listen, cfg.link(), s.accept)
 	if err != nil {
 		s.cancel()
@@ -84,13 +83,13 @@ func (s *Server) early(in *engine.Early) {
 	}
 }
 
-func (s *Server) restrict(next sendgate.Gate) {
+func (s *Server) resume(clients []string) {
 	s.mu.Lock()
 	defer s.unlock()
 	if !s.stopped {
-		s.server.Gate = next
+		s.server.Options.Resumes = clients
 		s.step(&engine.Tick{})
-		s.server.Gate.Only = nil
+		s.server.Options.Resumes = nil
 	}
 }
 

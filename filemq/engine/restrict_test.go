@@ -11,7 +11,7 @@ import (
 // An early announcement would let a client download the pieces of a withheld file.
 func TestAWithheldFileIsNotAnnouncedEarly(t *testing.T) {
 	s := NewServer(ServerConfig{Pieces: 7000, PiecesFrom: 100})
-	s.Gate.MaySend = func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }
+	s.Options.MaySend = func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }
 	subscription := subscriptionWithCache("/", 0)
 	subscription.Options.Add(optionPieces, piecesEarly)
 	connectAs(s, 1, honestKey, subscription)
@@ -26,7 +26,7 @@ func TestAWithheldFileIsNotAnnouncedEarly(t *testing.T) {
 func TestATickResumesOnlyTheNamedClients(t *testing.T) {
 	s := NewServer(ServerConfig{})
 	var asked []string
-	gate := &s.Gate
+	gate := &s.Options
 	gate.MaySend = func(client string, _ curve.Key, _, _ string) bool {
 		asked = append(asked, client)
 		return false
@@ -38,9 +38,9 @@ func TestATickResumesOnlyTheNamedClients(t *testing.T) {
 		s.clients[i].clientName = name
 	}
 	asked = nil
-	gate.Only = []string{"b"}
+	gate.Resumes = []string{"b"}
 	s.Step(0, &Tick{}, new(Effects))
-	if !slices.Equal(slices.Compact(asked), gate.Only) {
+	if !slices.Equal(slices.Compact(asked), gate.Resumes) {
 		t.Errorf("the server asked about %q", asked)
 	}
 }

@@ -8,15 +8,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/order"
-	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // Server is the state of one server. See the package comment.
 type Server struct {
-	// Options and Gate are for package filemq, which may change them between inputs. Other drivers leave them zero.
+	// Options is for package filemq, which may change it between inputs. Other drivers leave it zero.
 	Options verdict.Options
-	Gate    sendgate.Gate
 
 	cfg     ServerConfig
 	tree    tree
@@ -117,7 +115,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 	case *Early:
 		s.early(in, fx)
 	case *Tick:
-		only := s.Gate.Only
+		only := s.Options.Resumes
 		for _, c := range s.clients {
 			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
 			if isMeant && c.isWithheld() {
@@ -131,7 +129,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 }
 
 func (s *Server) withholds(c *client, e *Entry) bool {
-	maySend := s.Gate.MaySend
+	maySend := s.Options.MaySend
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 

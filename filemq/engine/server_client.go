@@ -267,5 +267,3 @@ func (s *Server) mergeSubscription(c *client, news *sub, resync bool) {
 func (c *client) isWithheld() bool {
 	return slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld })
 }
-
-// nextRepeat starts the next repetition, with the present state of its path. It reports false if there is nothing to send.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/content/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/content/sendgate"
 	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -130,15 +129,15 @@ type FileClient struct {
 	// until Notify has received all events. If ctx ends first, it returns the result so far, which is never
 	// Pending. Call it once, after Subscribe. limit is that of idlewatch.Watch.Limit, or 0.
 	AwaitIdle func(ctx context.Context, idle, limit time.Duration) idlewatch.Result
-	// Pending returns the changes that have arrived, but that the inboxes have not finished: for each virtual path, the
-	// SHA-256 of its next version. That is zero for a deletion, and if there are several.
-	Pending func() map[string][32]byte
+	// Pending yields the changes that have arrived, but that the inboxes have not finished: a virtual path, and the
+	// SHA-256 of its next version, which is zero for a deletion. The loop must not block or use the client.
+	Pending iter.Seq2[string, [32]byte]
 }
 
 // FileServer contains the hooks of a filemq.Server.
 type FileServer struct {
-	// Restrict sets the functions that decide which files the server sends to each client, and asks them again.
-	Restrict func(sendgate.Gate)
+	// Resume asks verdict.Options.MaySend again for the clients with these names, or for all if there are none.
+	Resume func(clients []string)
 }
 
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
@@ -226,10 +225,7 @@ type Inbox interface {
 type Subscription struct {
 	Peer  zre.ID
 	Key   curve.Key
-	Group string // empty for the files that are for all peers
-	Ended bool   // the connection has closed, which ends all its subscriptions
-	// IsIncomplete is true if it has ended before the peer had received everything.
-	IsIncomplete bool
+	Ended bool // the connection has closed, which ends all its subscriptions
 }
 
 // StoreStatus is the result of Store.Status.

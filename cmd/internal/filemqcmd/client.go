@@ -116,7 +116,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	open := storeSet{log: cfg.Logger}
+	open := storeSet{log: cfg.Logger, inboxes: map[string]*clientInbox{}}
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	err = f.subscribeAll(c, &open)
 	if err == nil {

@@ -57,12 +57,12 @@ func (in *clientInbox) inherit(first map[string]filemq.SHA256, lastRun time.Time
 	if len(first) == 0 {
 		return nil
 	}
-	present, err := transfer.EntriesOf(context.Background(), in.Store)
+	present, err := in.Snapshot(context.Background())
 	var receipts []fileguard.Receipt
-	for name, e := range present {
-		isEdited := e.SHA256 != first[name] && !e.ModTime.Before(lastRun)
-		if !first[name].IsZero() && !isEdited {
-			receipts = append(receipts, transfer.ReceiptOf(name, e.SHA256))
+	for _, e := range present.Entries {
+		isEdited := e.SHA256 != first[e.Path] && !e.ModTime.Before(lastRun)
+		if !e.Deleted && !first[e.Path].IsZero() && !isEdited {
+			receipts = append(receipts, transfer.ReceiptOf(e.Path, e.SHA256))
 		}
 	}
 	return errors.Join(err, in.rule.Put(receipts...))

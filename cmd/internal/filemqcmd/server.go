@@ -96,7 +96,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 			return err
 		}
 	}
-	open := storeSet{log: log, secrets: cli.Secrets(cmd.Flags())}
+	open := storeSet{log: log, secrets: cli.Secrets(cmd.Flags()), open: map[string]*publishedDir{}}
 	for _, p := range f.publish {
 		dir, alias, err := splitPublish(p)
 		if err != nil {
@@ -106,7 +106,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 		if err != nil {
 			return errors.Join(err, open.close())
 		}
-		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: &mountedDir{publishedDir: store}})
+		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: store})
 		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, store.Store.Status)
 	}
 	if allowed != nil {

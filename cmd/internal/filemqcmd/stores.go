@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
+	"github.com/zyremesh/go-zyre/internal/content/sourcedirs"
 )
 
 // splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
@@ -58,12 +59,16 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 		return nil, fmt.Errorf("--publish %s: %w", dir, secrets.ErrWithheld)
 	}
 	top, err := filepath.Abs(dir)
-	if err != nil {
-		return nil, err
+	if err != nil || f.open[top] != nil {
+		return f.open[top], err
 	}
 	cfg.Dir = dir
-	tree := secrets.NewTree(f.secrets, top)
-	cfg.Admit = func(_, path string, _ fs.FileInfo) error {
+	cfg.Logger = f.log
+	d, tree := &publishedDir{dirs: sourcedirs.Dirs{Root: dir}}, secrets.NewTree(f.secrets, top)
+	cfg.AnnouncesModes = true
+	cfg.OnDir = d.dirs.Check
+	cfg.Admit = func(name, path string, _ fs.FileInfo) error {
+		d.dirs.NoteTarget(name, filepath.Join(top, filepath.FromSlash(name)), path)
 		if tree.Withholds(path) {
 			return secrets.ErrWithheld
 		}
@@ -73,7 +78,11 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 	for i, link := range cfg.Links {
 		cfg.Links[i] = console.ExpandHome(link)
 	}
-	return f.get(cfg)
+	if d.Store, err = filestore.Open(cfg); err != nil {
+		return nil, err
+	}
+	f.open[top] = d
+	return d, nil
 }
 
 // inbox opens a destination directory, creating it if necessary.
@@ -92,31 +101,8 @@ func (f *storeSet) inbox(dir string) (*clientInbox, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.inboxes == nil {
-		f.inboxes = map[string]*clientInbox{}
-	}
 	f.inboxes[name] = in
 	return in, nil
-}
-
-func (f *storeSet) get(cfg filestore.Config) (*publishedDir, error) {
-	name, err := filepath.Abs(cfg.Dir)
-	if err != nil {
-		return nil, err
-	}
-	if s := f.open[name]; s != nil {
-		return s, nil
-	}
-	cfg.Logger = f.log
-	s, err := openPublishedDir(cfg, name)
-	if err != nil {
-		return nil, err
-	}
-	if f.open == nil {
-		f.open = map[string]*publishedDir{}
-	}
-	f.open[name] = s
-	return s, nil
 }
 
 func (f *storeSet) close() error {

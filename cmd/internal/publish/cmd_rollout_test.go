@@ -173,7 +173,15 @@ func newPlainReceive() *cobra.Command {
 					return err
 				}
 				defer end()
-				return transfer.NewPrinter(out, io.Discard).Follow(ctx, events)
+				for printer := transfer.NewPrinter(out, io.Discard); err == nil; {
+					select {
+					case ev := <-events:
+						err = printer.PrintEvent(&ev)
+					case <-ctx.Done():
+						return nil
+					}
+				}
+				return err
 			})
 		})
 	}}

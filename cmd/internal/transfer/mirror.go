@@ -24,18 +24,6 @@ func ReceiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
 	return fileguard.Receipt{Name: name, SHA256: digest.String()}
 }
 
-// EntriesOf returns the files of a store by name.
-func EntriesOf(ctx context.Context, store filemq.Source) (map[string]filemq.Entry, error) {
-	state, err := store.Snapshot(ctx)
-	entries := make(map[string]filemq.Entry, len(state.Entries))
-	for _, e := range state.Entries {
-		if !e.Deleted {
-			entries[e.Path] = e
-		}
-	}
-	return entries, err
-}
-
 // DeclareMirrorOutput declares the standard output of a daemon that copies files. Scripts act on its JSON
 // events, while its text is only a log.
 func DeclareMirrorOutput(ctx context.Context, asJSON bool) {

@@ -2,7 +2,6 @@ package transfer
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -80,22 +79,6 @@ func (p *Printer) flushBatch() error {
 		return nil
 	}
 	return p.Flush()
-}
-
-// Follow prints events until ctx is done or printing fails.
-func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) (err error) {
-	defer p.Batch(events)(&err)
-	for {
-		select {
-		case ev := <-events:
-			if err := p.PrintEvent(&ev); err != nil {
-				return err
-			}
-		case <-ctx.Done():
-			p.Clear()
-			return nil
-		}
-	}
 }
 
 // PrintEvent prints an event.

@@ -49,8 +49,9 @@ type Config struct {
 	// SourceHasDir, if it is not nil, reports whether the source of a mirror has a directory: see Store.inheritDirs.
 	SourceHasDir func(name string) bool
 	// OnDir, if it is not nil, is called with each directory that may be new or have a new mode, before
-	// its files are published, and with "." when directories may have been removed.
-	OnDir func(name string)
+	// its files are published, and with "." when directories may have been removed. If it returns true, the store
+	// calls Outdate.
+	OnDir func(name string) (hasChanged bool)
 	// IsIncomplete, if it is not nil, is asked about a linked file that has been stable for Config.Quiet.
 	// If it returns true, the file is not published, and it is asked again after that time.
 	IsIncomplete func(path string) bool
@@ -65,9 +66,6 @@ type Config struct {
 	// KeepsLink, if it is not nil, is asked about a linked file that is a symbolic link. If it returns true, the
 	// link itself is published.
 	KeepsLink func(name, target string) bool
-	// Excludes, if it is not nil, reports whether the store must neither scan nor publish a name. It must also
-	// return true for everything below an excluded directory.
-	Excludes func(name string, isDir bool) bool
 	// Admit, if it is not nil, is asked before a version of a regular file is published, and withholds it by returning
 	// an error. info describes the file to which path has just led. It must be safe for concurrent use.
 	// If it is nil, linked files are checked with fileguard.CheckPath.
@@ -76,13 +74,8 @@ type Config struct {
 	OnSkipped func(Skipped)
 }
 
-// Skipped counts the entries that a scan has left out. A directory counts once.
-type Skipped struct {
-	Hidden, Links, Special int // because of their kind
-	// Unpublished counts the others that the index lacks as they were found: those that are new, changed or
-	// unreadable, or have an unsupported name.
-	Unpublished int
-}
+// Skipped counts the entries that a scan has left out because of their kind. A directory counts once.
+type Skipped struct{ Hidden, Links, Special int }
 
 // Preserve selects how a store applies the modes of received entries.
 type Preserve int

@@ -14,8 +14,6 @@ type ownedDir struct {
 	Tree string `json:"tree,omitempty"`
 	// ID distinguishes that directory from a later one with its name. It is empty while it is being created.
 	ID string `json:"id,omitempty"`
-	// Mirror is like fileguard.Receipt.Mirror.
-	Mirror string `json:"mirror,omitempty"`
 	// IsAdopted means that a top directory was handed over, and IsGroupWritable that a group then shared a directory of
 	// its tree. The umask does not limit the group's permissions in such a tree.
 	IsAdopted       bool `json:"adopted,omitempty"`
@@ -62,10 +60,10 @@ func (s *Store) dirID(dir string) string {
 
 // mayBeTop reports whether a directory may be the top of a received tree: it is directly in the inbox, or in
 // the directory of a group.
-func (s *Store) mayBeTop(dir string) bool {
-	cfg := &s.cfg
-	return cfg.Archive && cfg.Preserve == LimitedModes && strings.Count(dir, "/") <= 1
-}
+func (s *Store) mayBeTop(dir string) bool { return s.receivesTrees() && strings.Count(dir, "/") <= 1 }
+
+// receivesTrees reports whether the store is an inbox that accepts hidden names and links.
+func (s *Store) receivesTrees() bool { return s.cfg.Archive && s.cfg.Preserve == LimitedModes }
 
 // identify completes the record of a new top directory. The caller must hold names.
 func (s *Store) identify(dir string) {

@@ -305,10 +305,20 @@ func (x *index) forget() {
 		}
 		if x.current(l) && x.records[l.path].entry.Deleted {
 			delete(x.records, l.path)
-			x.oldest = l.rev
+			x.oldest = max(x.oldest, l.rev)
 			excess--
 		}
 	}
+}
+
+// Outdate makes Changes fail for all earlier revisions, so that its callers take a new snapshot.
+func (s *Store) Outdate() {
+	x := s.index
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.rev++
+	x.oldest = x.rev
+	x.changed.Broadcast()
 }
 
 // snapshot returns the records, sorted by path.

@@ -39,8 +39,7 @@ var journalMagic = []byte(formats.JournalMagic + "1\n")
 // not flushed after each record: after a system crash, a scan recovers the lost records, except for
 // recent deletions.
 type journal struct {
-	in      directory
-	name    string
+	root    *os.Root
 	log     *slog.Logger
 	file    *os.File
 	size    int64 // size of the valid part
@@ -52,12 +51,12 @@ type journal struct {
 
 // openJournal passes the records of the file to each, in order, and then appends to it.
 // It drops records that it cannot read, so that their digests are computed again.
-func openJournal(in directory, name string, log *slog.Logger, each func(*record)) (*journal, error) {
-	file, err := disk.OpenFile(in.root, filepath.FromSlash(name), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
+func openJournal(root *os.Root, log *slog.Logger, each func(*record)) (*journal, error) {
+	file, err := disk.OpenFile(root, filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	j := &journal{in: in, name: name, log: log, file: file}
+	j := &journal{root: root, log: log, file: file}
 	if err := j.load(each); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
@@ -70,7 +69,7 @@ func (j *journal) load(each func(*record)) error {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s: %w", j.name, errNotFile)
+		return fmt.Errorf("%s: %w", journalName, errNotFile)
 	}
 	j.replay(bufio.NewReaderSize(j.file, 1<<16), each)
 	if lost := info.Size() - j.size; lost > 0 {
@@ -148,10 +147,10 @@ func (j *journal) save() {
 // rewrite replaces the file with one that contains exactly the given records. It closes the file first,
 // because some file systems, such as exFAT on Windows, cannot replace an open file.
 func (j *journal) rewrite(all map[string]*record) error {
-	name := filepath.FromSlash(j.name)
+	name := filepath.FromSlash(journalName)
 	size := int64(len(journalMagic))
 	_ = j.file.Close() // all contains its records
-	err := disk.Replace(j.in.root, name, 0o600, func(w io.Writer) error {
+	err := disk.Replace(j.root, name, 0o600, func(w io.Writer) error {
 		_, err := w.Write(journalMagic)
 		for _, r := range slices.SortedFunc(maps.Values(all), func(a, b *record) int { return cmp.Compare(a.rev, b.rev) }) {
 			j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
@@ -161,7 +160,7 @@ func (j *journal) rewrite(all map[string]*record) error {
 		return err
 	})
 	var openErr error
-	j.file, openErr = j.in.root.OpenFile(name, os.O_RDWR|nonblock, 0)
+	j.file, openErr = j.root.OpenFile(name, os.O_RDWR|nonblock, 0)
 	if err = errors.Join(err, openErr); err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func reload(t *testing.T, dir string) (*journal, []*record) {
 	}
 	t.Cleanup(func() { _ = root.Close() })
 	var got []*record
-	j, err := openJournal(directory{root: root}, journalName, slog.New(slog.DiscardHandler), func(r *record) { got = append(got, r) })
+	j, err := openJournal(root, slog.New(slog.DiscardHandler), func(r *record) { got = append(got, r) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,11 +3,9 @@ package filestore
 import (
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
-	"sync"
-
-	"github.com/fsnotify/fsnotify"
 )
 
 // The number of linked files that each check polls, round-robin, with and without complete change
@@ -18,21 +16,15 @@ const (
 )
 
 // linkedFiles tracks the linked files. If there are many, it watches their directories, so that
-// they need not be polled constantly. The zero value is ready to use.
+// they need not be polled constantly. Only the scanner uses it. The zero value is ready to use.
 type linkedFiles struct {
-	// Only the scanner uses these fields.
-	targets     map[string]string // the path of each name
-	fresh       []string          // names that are not watched yet
-	unchecked   []string          // names that this round has not checked yet
-	directories map[string]string // the path without symbolic links of each watched directory
-	failed      bool              // some file is not watched
-	watcher     *fsnotify.Watcher // nil while there are few files
-	done        chan struct{}     // closed when the watcher's goroutine has exited
-
-	mu    sync.Mutex
-	names map[string][]string // guarded by mu; by watched path
-	dirty map[string]bool     // guarded by mu; watched paths that have changed
-	lost  bool                // guarded by mu; changes were lost, or a watched directory has moved
+	targets     map[string]string   // the path of each name
+	fresh       []string            // names that are not watched yet
+	unchecked   []string            // names that this round has not checked yet
+	directories map[string]string   // the name in watcher of each watched directory
+	names       map[string][]string // by the name of their file in watcher
+	failed      bool                // some directory cannot be found
+	watcher     *Watch              // of the root of the file system; nil while there are few files
 }
 
 // checkLinked checks the linked files that have a change notification, and a subset of the others.
@@ -53,7 +45,7 @@ func (l *scanner) checkLinked() {
 	l.checkNames(changed)
 
 	n := watchedPerCheck
-	if o.watcher == nil || o.failed {
+	if o.watcher == nil || o.failed || o.watcher.Complete() != nil {
 		n = unwatchedPerCheck
 	}
 	n = min(n, len(o.unchecked))
@@ -121,94 +113,46 @@ func (o *linkedFiles) watchFresh(isPublished func(name string, info fs.FileInfo)
 
 // start starts to receive changes, and reports whether the system allows that.
 func (o *linkedFiles) start() bool {
-	from, err := fsnotify.NewWatcher()
-	if err != nil {
-		return false // the files are polled round-robin instead
-	}
-	done := make(chan struct{})
-	o.watcher = from
-	o.done = done
+	o.watcher, _ = newWatch("/", nil) // Without it, the files are polled round-robin.
 	o.directories = map[string]string{}
 	o.names = map[string][]string{}
-	o.dirty = map[string]bool{}
-	go func() {
-		defer close(done)
-		forward(from, o.take, o.markLost)
-	}()
-	return true
+	return o.watcher != nil
 }
 
 // watch reports future changes of target under the given name.
 func (o *linkedFiles) watch(name, target string) {
 	dir, base := filepath.Split(target)
 	if _, known := o.directories[dir]; !known {
-		o.directories[dir] = o.watchDir(dir)
+		// The system reports each directory under only one path, even if several paths lead to it.
+		resolved, err := filepath.EvalSymlinks(dir)
+		if err != nil {
+			o.failed = true
+			return
+		}
+		o.directories[dir] = path.Join(".", resolved)
+		o.watcher.Add(o.directories[dir])
 	}
-	if o.directories[dir] == "" {
-		o.failed = true
-		return
-	}
-	watched := filepath.Join(o.directories[dir], base)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if !slices.Contains(o.names[watched], name) {
+	if watched := path.Join(o.directories[dir], base); !slices.Contains(o.names[watched], name) {
 		o.names[watched] = append(o.names[watched], name)
 	}
 }
 
-// watchDir returns the path under which a directory is watched, or "" if it is not. The system
-// reports each directory under only one path, even if several paths lead to it.
-func (o *linkedFiles) watchDir(dir string) string {
-	dir, err := filepath.EvalSymlinks(dir)
-	if err != nil || len(o.directories) >= maxDirs || o.watcher.Add(dir) != nil {
-		return ""
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if _, known := o.names[dir]; !known {
-		o.names[dir] = nil
-	}
-	return dir
-}
-
-// take records one change.
-func (o *linkedFiles) take(ev fsnotify.Event) {
-	changed := filepath.Clean(ev.Name)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	names, watched := o.names[changed]
-	isDirectory := watched && names == nil
-	isGone := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
-	switch {
-	case isDirectory && isGone:
-		o.lost = true
-	case watched:
-		o.dirty[changed] = true
-	}
-}
-
-func (o *linkedFiles) markLost() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.lost = true
-}
-
 // fetch returns the names that the system has reported, and whether it may have missed some.
 func (o *linkedFiles) fetch() (names []string, lost bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for changed := range o.dirty {
+	if o.watcher == nil {
+		return nil, false
+	}
+	c := o.watcher.Fetch()
+	for changed := range c.Names {
 		names = append(names, o.names[changed]...)
 	}
-	clear(o.dirty)
-	return names, o.lost
+	return names, c.All || c.Stale || len(c.directories) > 0
 }
 
 // reset ends all watches and forgets the paths. Files are noted again when they are checked.
 func (o *linkedFiles) reset() {
 	if o.watcher != nil {
 		_ = o.watcher.Close() // notifications stop even if closing fails
-		<-o.done
 	}
 	*o = linkedFiles{unchecked: o.unchecked}
 }

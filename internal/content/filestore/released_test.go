@@ -30,7 +30,7 @@ func TestReleasedJournal(t *testing.T) {
 	}
 	defer root.Close()
 	entries := map[string]filemq.Entry{}
-	j, err := openJournal(directory{root: root}, journalName, slog.New(slog.DiscardHandler), func(r *record) {
+	j, err := openJournal(root, slog.New(slog.DiscardHandler), func(r *record) {
 		entries[r.entry.Path] = r.entry
 	})
 	if err != nil {

@@ -71,7 +71,7 @@ func newScanner(s *Store, points *mounts.Watch) *scanner {
 func (l *scanner) rewatch() {
 	l.unwatch()
 	var err error
-	l.watch, err = newWatch(l.s.cfg.Dir, l.s.rules)
+	l.watch, err = newWatch(l.s.cfg.Dir, &l.s.rules)
 	if err != nil {
 		l.log.Warn("cannot watch the directory, so it is scanned periodically", "error", err)
 	}
@@ -179,7 +179,7 @@ func (l *scanner) takeChanges(ctx context.Context) (all bool) {
 			delete(l.pending, name)
 		case l.s.files.isDirectory(name):
 			l.checkName(file, now) // a file may have had the name
-			if !l.spellings.differs(name) && !l.s.excludes(name, true) {
+			if !l.spellings.differs(name) && !l.s.excludes(name) {
 				l.walk(ctx, name, func(file string, at fileState) { l.compare(file, at, now) })
 			}
 		case left:
@@ -278,7 +278,7 @@ func (l *scanner) compare(name string, at fileState, now time.Time) {
 	there := r != nil && !r.entry.Deleted
 	isStillMissing := at == missing && !there
 	isUnchanged := there && r.at == at && r.exact
-	if isStillMissing || isUnchanged || l.s.excludes(name, false) || l.staysWithheld(name, at) {
+	if isStillMissing || isUnchanged || l.s.excludes(name) || l.staysWithheld(name, at) {
 		delete(l.pending, name)
 		return
 	}
@@ -434,7 +434,6 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 			l.dropWithheld(name, at)
 		}
 		if r := l.s.index.markSeen(name, l.scans); r == nil || r.at != at || !r.exact {
-			l.skipped.Unpublished++
 			l.compare(name, at, begin)
 		}
 	})

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
@@ -86,14 +87,7 @@ var (
 )
 
 // errInUse matches filemq.ErrBusy, whose text is about a file.
-var errInUse error = inUse{}
-
-type inUse struct{}
-
-func (inUse) Error() string {
-	return "it is in use: another program is receiving into it or publishing it"
-}
-func (inUse) Is(target error) bool { return target == filemq.ErrBusy }
+var errInUse = errtext.New("it is in use: another program is receiving into it or publishing it", filemq.ErrBusy)
 
 // Open opens a directory as a Store, and starts scanning it. Unless cfg.ReadOnly is set, the Store
 // writes partial files and a journal of digests and deletions to the subdirectory .filemq. The
@@ -203,11 +197,14 @@ func (s *Store) loadState() (err error) {
 		return err
 	}
 	s.partFile = s.partDir.openForRenames(".")
-	s.lock, err = lockFile(s.files)
+	s.lock, err = disk.OpenLockFile(s.files.root, filepath.FromSlash(lockName), nonblock)
+	if errors.Is(err, disk.ErrInUse) {
+		return errInUse
+	}
 	if err != nil {
 		return err
 	}
-	if err := s.loadJournal(s.files, journalName); err != nil {
+	if err := s.loadJournal(); err != nil {
 		return err
 	}
 	s.partTracking = disk.TrackMappings(s.index.journal.file, false)
@@ -219,21 +216,20 @@ func (s *Store) loadState() (err error) {
 }
 
 // loadJournal fills the index.
-func (s *Store) loadJournal(in directory, name string) (err error) {
-	cfg := &s.cfg
+func (s *Store) loadJournal() (err error) {
 	isTrackable, now := sync.OnceValue(s.files.isTrackable), time.Now()
-	if info, err := in.root.Lstat(filepath.FromSlash(name)); err == nil {
+	if info, err := s.files.lstat(journalName); err == nil {
 		s.index.reserve(int(min(info.Size()/usualFrame, maxReserved)))
 	}
-	s.index.journal, err = openJournal(in, name, s.log, func(r *record) {
+	s.index.journal, err = openJournal(s.files.root, s.log, func(r *record) {
 		if r.tracking == disk.Presumed && (r.at.stamp.isRecent(now) || !isTrackable()) {
 			r.exact = false // It could also miss the next write.
 		}
-		noteFirstDigest(cfg.FirstDigests, r)
+		noteFirstDigest(s.cfg.FirstDigests, r)
 		// A Store with other settings may have written it. Such a file must not count as deleted.
 		isOtherKind := r.at.stamp.isLink && !s.files.hasLinks
 		isOtherName := s.rules != anyName && s.rules.check(r.entry.Path) != nil
-		if isOtherKind || isOtherName || s.excludes(r.entry.Path, false) {
+		if isOtherKind || isOtherName || s.excludes(r.entry.Path) {
 			s.index.drop(r.entry.Path)
 		} else {
 			s.index.set(r)

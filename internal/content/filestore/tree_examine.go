@@ -82,10 +82,9 @@ func (t *Tree) Examine(ctx context.Context, source tree.Listing, tops []string, 
 
 // mountsIn returns the mount points below a directory.
 func mountsIn(dir string) map[string]bool {
-	present, _ := mounts.Open("") // Without a directory, it cannot fail.
 	dir = disk.ResolveExisting(dir) + "/"
 	names := map[string]bool{}
-	for point := range present.Points() {
+	for point := range mounts.Present() {
 		if name, isBelow := strings.CutPrefix(point, dir); isBelow {
 			names[name] = true
 		}

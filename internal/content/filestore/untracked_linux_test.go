@@ -185,7 +185,7 @@ func loaded(t *testing.T, dir string) *record {
 	root := check.Must(os.OpenRoot(dir))
 	defer root.Close()
 	s := &Store{files: directory{root: root}, rules: anyName, index: newIndex(1), log: slog.New(slog.DiscardHandler)}
-	check.NoError(t, s.loadJournal(s.files, journalName))
+	check.NoError(t, s.loadJournal())
 	check.NoError(t, s.index.close())
 	return s.index.get("file")
 }

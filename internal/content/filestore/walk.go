@@ -28,14 +28,11 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 			name := l.s.claimedName(prefix + e.Name())
 			isHidden := !l.s.cfg.AllNames && hidden(e.Name())
 			switch {
-			case e.Name() == ownDir && !e.IsDir():
-				l.skipped.Unpublished++
-			case e.Name() == ownDir || ctx.Err() != nil || l.s.excludes(name, e.IsDir()):
+			case e.Name() == ownDir || ctx.Err() != nil || l.s.excludes(name):
 			case isHidden:
 				l.skipped.Hidden++
 			case e.IsDir():
 				if err := l.s.rules.check(name); err != nil {
-					l.skipped.Unpublished++
 					l.logProblem(name, "directory cannot be published", err)
 					return
 				}
@@ -47,7 +44,6 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 			}
 		})
 		if err != nil {
-			l.skipped.Unpublished++
 			blind[dir] = true
 		}
 		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
@@ -59,8 +55,8 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 
 // reportDir calls Config.OnDir.
 func (l *scanner) reportDir(name string) {
-	if onDir := l.s.cfg.OnDir; onDir != nil {
-		onDir(name)
+	if onDir := l.s.cfg.OnDir; onDir != nil && onDir(name) {
+		l.s.Outdate()
 	}
 }
 
@@ -68,7 +64,6 @@ func (l *scanner) reportDir(name string) {
 func (l *scanner) entry(name string, info fs.FileInfo, visit func(name string, at fileState)) {
 	file, isLink := l.s.rules.published(name)
 	if err := l.s.rules.check(file); err != nil {
-		l.skipped.Unpublished++
 		l.logProblem(name, "file cannot be published", err)
 		return
 	}
@@ -86,11 +81,8 @@ func (l *scanner) entry(name string, info fs.FileInfo, visit func(name string, a
 	visit(name, fileState{stamp: stampOf(info)})
 }
 
-// excludes calls Config.Excludes.
-func (s *Store) excludes(name string, isDir bool) bool {
-	excludes := s.cfg.Excludes
-	return excludes != nil && excludes(name, isDir)
-}
+// excludes reports whether a name may belong to the state of an inbox, which is neither scanned nor published.
+func (s *Store) excludes(name string) bool { return s.receivesTrees() && hidden(name) }
 
 var (
 	errNotRegular = errors.New("it is a symbolic link, a device or a pipe: only regular files and directories are published")

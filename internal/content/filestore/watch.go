@@ -43,8 +43,8 @@ const (
 // A Watch collects change notifications for a directory tree. They are only hints about what to check
 // again. complete reports whether the whole tree is being watched.
 type Watch struct {
-	dir     string // the path for the system
-	rules   nameRules
+	dir     string     // the path for the system
+	rules   *nameRules // select the names to report; nil for all
 	watcher *fsnotify.Watcher
 	wake    chan struct{} // holds one token: there are changes
 	done    chan struct{} // closed when the goroutine has ended
@@ -74,7 +74,7 @@ func NewWatch(dir string) (*Watch, error) {
 	if !canWatch || virtual.Active() { // Blocking on notifications would stop virtual time.
 		return nil, nil
 	}
-	return newWatch(dir, anyName)
+	return newWatch(dir, new(anyName))
 }
 
 // Changed has a signal when there may be something to Fetch.
@@ -82,7 +82,7 @@ func (w *Watch) Changed() <-chan struct{} { return w.wake }
 
 // newWatch starts the goroutine that receives change notifications. It fails if the system does not
 // support them, or its limit is reached.
-func newWatch(dir string, rules nameRules) (*Watch, error) {
+func newWatch(dir string, rules *nameRules) (*Watch, error) {
 	from, err := fsnotify.NewWatcher()
 	if err != nil {
 		return nil, nameLimit(err)
@@ -91,10 +91,7 @@ func newWatch(dir string, rules nameRules) (*Watch, error) {
 		dir: dir, rules: rules, watcher: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		changes: noChanges(), directories: map[string]bool{},
 	}
-	go func() {
-		defer close(w.done)
-		forward(from, w.take, w.markMissed)
-	}()
+	go w.forward()
 	return w, nil
 }
 
@@ -112,9 +109,10 @@ const (
 	readPause  = minCheckInterval / 2
 )
 
-// forward passes on what a watcher reports, until it is closed.
-func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
-	events, errs := from.Events, from.Errors
+// forward passes on what the watcher reports, until it is closed.
+func (w *Watch) forward() {
+	defer close(w.done)
+	events, errs := w.watcher.Events, w.watcher.Errors
 	var resumed time.Time
 	for events != nil || errs != nil {
 		select {
@@ -123,7 +121,7 @@ func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
 				events = nil
 				continue
 			}
-			take(ev)
+			w.take(ev)
 			if time.Since(resumed) > readPeriod {
 				time.Sleep(readPause)
 				resumed = time.Now()
@@ -133,7 +131,7 @@ func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
 				errs = nil
 				continue
 			}
-			missed() // usually an overflow
+			w.markMissed() // usually an overflow
 		}
 	}
 }
@@ -147,7 +145,7 @@ func (w *Watch) take(ev fsnotify.Event) {
 	}
 	name := filepath.ToSlash(rel)
 	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
-	if file, _ := w.rules.published(name); w.rules.check(file) != nil && (name != "." || !left) {
+	if !w.reports(name) && (name != "." || !left) {
 		return
 	}
 	w.mu.Lock()
@@ -167,7 +165,15 @@ func (w *Watch) take(ev fsnotify.Event) {
 		c.All = true
 	}
 	w.mu.Unlock()
-	w.wakeUp()
+	clock.Wake(w.wake)
+}
+
+func (w *Watch) reports(name string) bool {
+	if w.rules == nil {
+		return true
+	}
+	file, _ := w.rules.published(name)
+	return w.rules.check(file) == nil
 }
 
 // forget removes a deleted or renamed directory and its subdirectories from the watched set,
@@ -190,10 +196,8 @@ func (w *Watch) markMissed() {
 	w.mu.Lock()
 	w.changes.Stale = true
 	w.mu.Unlock()
-	w.wakeUp()
+	clock.Wake(w.wake)
 }
-
-func (w *Watch) wakeUp() { clock.Wake(w.wake) }
 
 // Fetch returns the collected changes.
 func (w *Watch) Fetch() Changes {

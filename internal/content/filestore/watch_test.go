@@ -14,7 +14,7 @@ func unscanned(t *testing.T, dir string) *Store {
 	if !canWatch {
 		t.Skip("directories are only scanned on this system")
 	}
-	probe, err := newWatch(dir, nameRules{})
+	probe, err := newWatch(dir, nil)
 	if err != nil {
 		t.Skipf("the system reports no changes: %v", err)
 	}

@@ -89,8 +89,7 @@ func CheckSource(dir string) error {
 
 // disks returns the fields Disks and Bare of a snapshot.
 func (s *Source) disks() (disks tree.Disks, bare []string) {
-	present, _ := mounts.Open("") // Without a directory, it cannot fail.
-	points, top := present.Points(), disk.ResolveExisting(s.Dir)
+	points, top := mounts.Present(), disk.ResolveExisting(s.Dir)
 	disks = tree.Disks{}
 	for point := range points {
 		if name, isBelow := strings.CutPrefix(point, top+"/"); isBelow && !s.Exclude.Cover(name, true) {

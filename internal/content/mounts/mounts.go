@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -68,9 +67,12 @@ func (w *Watch) load() error {
 }
 
 // Update reads the system's mount points, and reports whether those in the directory have changed.
-func (w *Watch) Update() (hasChanged bool) {
+func (w *Watch) Update() (hasChanged bool) { return w.set(Present()) }
+
+// Present returns the set of the system's mount points.
+func Present() map[string]bool {
 	table, _ := os.ReadFile("/proc/self/mountinfo") // without it, no mount point is known to be present
-	return w.set(parse(string(table)))
+	return parse(string(table))
 }
 
 // parse returns the mount points in the text of /proc/self/mountinfo.
@@ -139,13 +141,6 @@ func (w *Watch) Lost(path string) string {
 		}
 	}
 	return ""
-}
-
-// Points returns all known mount points, and whether each was mounted at the last Update.
-func (w *Watch) Points() map[string]bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return maps.Clone(w.isMounted)
 }
 
 // maxLinks is how many symbolic links Linux follows in one path.

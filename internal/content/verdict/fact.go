@@ -59,6 +59,11 @@ type Conn struct {
 type Options struct {
 	// Observe, if not nil, receives the facts of a server. It must not block or call the server.
 	Observe func(Fact)
+	// MaySend, if not nil, reports whether a file may be sent or announced to a client. If not, the subscription pauses
+	// at that file, and asks again at each Tick. An empty path asks whether the client may count as behind.
+	MaySend func(client string, key curve.Key, path, sha256 string) bool
+	// Resumes, if it is not empty, makes a Tick ask only for the clients with these names.
+	Resumes []string
 	// KeepsCopies makes a server send no deletions.
 	KeepsCopies bool
 	// Reports makes a client offer to report its results.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/base/order"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // A Shortfall is a receiver that lacks files which it has not declined.
@@ -94,19 +93,6 @@ func (t *Table) Summarize(now time.Time, w *Wait) Verdict {
 	idle := min(now.Sub(w.Began), now.Sub(t.lastProgress), now.Sub(t.mesh.lastInvitation(w)))
 	v.IsFinal = v.IsSettled && (len(v.Unreached) == 0 || idle >= w.Patience)
 	return v
-}
-
-// Receivers returns the clients that have any published file, or have subscribed without declining one, in no order.
-// A client that is not a node has the zero ID.
-func (t *Table) Receivers() (ids []zre.ID) {
-	for _, r := range t.rows { // in any order
-		hasCopy := slices.ContainsFunc(t.columns, func(f *file) bool { return f != nil && r.cell(f).kind().HasArrived() })
-		hasDeclined := slices.ContainsFunc(t.columns, func(f *file) bool { return f != nil && r.attempts[f].state == Declined })
-		if hasCopy || (len(r.conns) > 0 && !hasDeclined) {
-			ids = append(ids, r.id.ID)
-		}
-	}
-	return ids
 }
 
 // unreached returns the files that no receiver has.

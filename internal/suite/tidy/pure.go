@@ -29,7 +29,6 @@ var pure = map[string][]string{
 	"internal/content/idlewatch":       nil,
 	"internal/base/mono":               nil,
 	"internal/node/leaves":             nil,
-	"internal/content/sendgate":        nil,
 	"internal/content/verdict":         nil,
 	"internal/base/naming":             nil,
 	"internal/zyre/discovery/peerwait": nil,

@@ -87,12 +87,13 @@ func TestEmptyDirectoriesAreFlushedBeforeTheyAreConfirmed(t *testing.T) {
 	m := &mesh{t: t}
 	var opt content.Options
 	hooks.Of(&opt).Preserve = true
-	lamp := reopened(t, m, opt, "a/f", "b/f") // These files show whether the parents of the new directories are flushed.
+	lamp := reopened(t, m, opt, "a/f", "b/f")
 	office := m.attach(m.node("office"), content.Options{Unlisted: true})
 	check.Eventually(t, "office is connected", func() bool { _, ok := lamp.node.Peer(office.node.ID()); return ok })
+	check.Equal(t, "a is flushed at the start", content.IsFlushed(lamp.Content, "a/"), false)
 	offer := `{"dirs":[{"name":"a/new","modes":"755/700/"},{"name":"b/new","modes":"755/700/"}]}`
 	check.NoError(t, lamp.Take(t.Context(), office.node.ID(), []byte(offer)))
-	for _, name := range []string{"a/f", "b/f"} {
-		check.Equal(t, "the directory of "+name+" is flushed", content.IsFlushed(lamp.Content, name), true)
+	for _, name := range []string{"a/", "a/new/", "b/", "b/new/"} {
+		check.Equal(t, name+" is flushed", content.IsFlushed(lamp.Content, name), true)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"runtime"
+	"strings"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -52,10 +53,11 @@ func (f *flushedDirs) forget(dir string, count int) {
 	}
 }
 
-// IsFlushed reports whether AwaitFlushed would have nothing to do for an unchanged file.
+// IsFlushed reports whether AwaitFlushed would have nothing to do for an unchanged file or directory.
 func (s *Store) IsFlushed(name string) bool {
 	r := s.index.get(name)
-	return r != nil && !s.index.isUnflushed(r) && s.flushed.has(path.Dir(name))
+	isKnown := r != nil || strings.HasSuffix(name, "/")
+	return isKnown && !s.index.isUnflushed(r) && s.flushed.has(path.Dir(name))
 }
 
 // AwaitFlushed returns when the files or deletions with these names would survive a power cut, and

@@ -53,10 +53,12 @@ func (p *Job) RunMirror(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch
 	p.node = m.Node()
 	p.links.guard = hooks.Guard(p.node)
 	r := &mirrorRun{Job: p, mesh: m, out: out, peers: map[engine.Identity]*mirrorPeer{}}
-	if p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Role: p.Role, Stay: p.Stay, Logger: p.Logger}); err != nil {
+	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Role: p.Role, Stay: p.Stay, Logger: p.Logger})
+	if err != nil {
 		return err
 	}
-	if r.sender, err = mirror.NewSender(m); err != nil {
+	r.sender, err = mirror.NewSender(m)
+	if err != nil {
 		return err
 	}
 	defer r.sender.Close()

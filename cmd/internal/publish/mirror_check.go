@@ -21,7 +21,7 @@ type jsonDifference struct {
 	Group string `json:"group,omitempty"`
 	File  string `json:"file"` // that of a directory ends with a slash
 	Kind  string `json:"kind"`
-	Count int    `json:"count,omitempty"` // of the entries in File that are not the sender's
+	Count int    `json:"count,omitempty"` // how many entries in File are not the sender's
 }
 
 // jsonChecked is the result of one receiver. It follows its differences.

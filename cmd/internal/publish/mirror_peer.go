@@ -37,7 +37,7 @@ type mirrorPeer struct {
 	// These are guarded by mirrorRun.mu.
 	groups          []string
 	isBusy, hasLeft bool
-	result          *peerResult // of its last complete attempt; may be nil
+	result          *peerResult // nil until an attempt is complete
 }
 
 func (peer *mirrorPeer) name() string { return cmp.Or(peer.member, peer.Name) }
@@ -113,13 +113,20 @@ func (r *mirrorRun) feed(ctx context.Context, peer *mirrorPeer) {
 func (r *mirrorRun) follow(ctx context.Context, peer *mirrorPeer) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	const warnAfter = 3 // failures in a row; a receiver that is closing causes one
+	failures := 0
 	mirror.Repeat(ctx, peer.changed, func(isAudit bool) bool {
 		if isAudit {
 			peer.printed = [2]map[string]bool{1: peer.printed[0]}
 		}
 		res, err := r.attempt(ctx, peer, isAudit)
-		if errors.Is(err, errLeft) {
+		switch failures++; {
+		case err == nil:
+			failures = 0
+		case errors.Is(err, errLeft):
 			cancel()
+		case failures == warnAfter && ctx.Err() == nil:
+			r.warn(peer.label + " is not being updated; retrying: " + console.Escape(console.WithoutPackages(err.Error())))
 		}
 		r.print(func() {
 			peer.isBusy = false
@@ -148,7 +155,7 @@ func (r *mirrorRun) complete(ctx context.Context, peer *mirrorPeer) {
 		case err == nil || hasProgressed || errors.Is(err, service.ErrBusy):
 			delay = min(delay, idleCheckInterval)
 		case delay == retryBackoff.Max:
-			res.fail("", "it does not answer: "+console.WithoutPackages(err.Error()))
+			res.fail("", "it does not answer: "+console.WithoutPackages(err.Error()), false)
 			r.print(func() { r.setResult(peer, res) })
 			return
 		}
@@ -177,8 +184,7 @@ func (r *mirrorRun) attempt(ctx context.Context, peer *mirrorPeer, isAudit bool)
 		return res, errLeft
 	}
 	if !slices.Contains(now.Groups, mirror.Group) {
-		res.fail("", needsUpgrade)
-		res.hasFailed = now.Headers[transfer.SelectiveHeader] == "" // Otherwise, it may not even want the files.
+		res.fail("", needsUpgrade, now.Headers[transfer.SelectiveHeader] != "") // A selective one may not even want the files.
 		return res, nil
 	}
 	hasCommand := rollout.PartOf(&now) == rollout.Runs && !r.Check

@@ -3,6 +3,8 @@
 package publish
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,10 +12,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/zyre/access"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -119,6 +126,64 @@ func TestAMirrorFailsIfItsReceiverLeavesHalfway(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		nas.Kill()
 		p.wantExit(t, 1, "nas")
+	})
+}
+
+func TestAMirrorResumesSoonAfterItsSenderRestarts(t *testing.T) {
+	long.Only(t)
+	for name, interrupt := range interruptions {
+		t.Run(name, func(t *testing.T) {
+			playPublish(t, 1, func(t *testing.T, s *publishScene) {
+				text := randomText(1, 2_000_000)
+				s.write("film", text)
+				nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --mirror")
+				s.lan.SetLink(p.Host, nas.Host, slowLink)
+				time.Sleep(70 * time.Second)
+				interrupt(p.Host)
+				p.exit(t)
+				began := time.Now()
+				s.start("again", "publish SRC --mirror").wantExit(t, 0, "transferred)")
+				check.Equal(t, fmt.Sprint("it is quick, after ", time.Since(began)), time.Since(began) < 10*time.Second, true)
+				check.Equal(t, "the copy is complete", nas.read("film") == text, true)
+			})
+		})
+	}
+}
+
+// startMock runs a receiver that answers each request for a round with the error of answer or, without one, with success.
+func (s *publishScene) startMock(answer func() error) {
+	s.lan.Host("mock", func(ctx context.Context, _ string) error {
+		node := check.Must(zyre.Start(ctx, zyre.Config{Name: "mock", Headers: map[string]string{rollout.Header: rollout.Stores}}))
+		defer node.Close(ctx)
+		mesh := check.Must(service.Attach(node, service.Options{}))
+		handle := func(context.Context, *service.Request) ([]byte, error) { return []byte(`{"summary":{}}`), answer() }
+		check.Must(mesh.Serve(access.MirrorService, handle, hooks.LayerEndpoint))
+		check.NoError(s.t, node.Join(rollout.OffersGroup))
+		<-ctx.Done()
+		return nil
+	})
+}
+
+func TestAMirrorWaitsForABusyReceiverButNotForABrokenOne(t *testing.T) {
+	long.Only(t)
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		began := time.Now()
+		s.startMock(func() error {
+			switch age := time.Since(began); {
+			case age < 3*time.Minute:
+				return service.ErrBusy
+			case age < 4*time.Minute:
+				return nil
+			}
+			return errors.New("broken")
+		})
+		s.start("waiting", "publish SRC --mirror").wantExit(t, 0, "is busy")
+		time.Sleep(time.Minute)
+		s.start("failing", "publish SRC --mirror").wantExit(t, 1, "it does not answer")
+		standing := s.start("standing", "publish SRC --mirror --stay")
+		time.Sleep(10 * time.Minute)
+		check.Equal(t, "the warnings", strings.Count(standing.output.String(), "is not being updated"), 1)
 	})
 }
 

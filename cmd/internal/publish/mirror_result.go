@@ -27,7 +27,8 @@ type peerResult struct {
 }
 
 // fail records that the receiver has failed or declined. file is empty if that is about no name.
-func (res *peerResult) fail(file, reason string) {
+func (res *peerResult) fail(file, reason string, isDeclined bool) {
+	res.hasFailed = res.hasFailed || !isDeclined
 	if res.report.Type != rollout.Failed {
 		res.report = rollout.Report{Type: rollout.Failed, File: file, Reason: usertext.Truncate(reason, engine.MaxReason)}
 	}

@@ -56,8 +56,7 @@ func (r *peerRound) run(ctx context.Context, isAudit bool) (hasFiles bool, err e
 		r.print(func() { r.note(&news) })
 	})
 	if refusal, isRefused := errors.AsType[*mirror.Refusal](err); isRefused {
-		r.result.fail(t.name, console.WithoutPackages(refusal.Reason))
-		r.result.hasFailed = r.result.hasFailed || !refusal.IsDeclined
+		r.result.fail(t.name, console.WithoutPackages(refusal.Reason), refusal.IsDeclined)
 		return false, nil
 	}
 	return err == nil && !summary.IsSource, err
@@ -116,7 +115,7 @@ func (r *peerRound) noteResult(result mirror.Result) {
 		r.publisher.NoteRefusal(result.Reason)
 		ev.Reason = usertext.Truncate(console.WithoutPackages(result.Reason), engine.MaxReason)
 		ev.Reason += rollout.Advice(errtext.Received(ev.Reason, fileguard.ErrChanged))
-		r.result.fail(name, ev.Reason)
+		r.result.fail(name, ev.Reason, result.Outcome == mirror.Declined)
 		if peer.isNews(name + "\n" + ev.Reason) {
 			r.out.AddEvent(&ev)
 		}
@@ -130,11 +129,10 @@ const maxWarnings = 20
 func (r *peerRound) noteSummary(s *mirror.Summary) {
 	res := r.result
 	res.has += s.Had + s.Sent
-	res.hasFailed = res.hasFailed || s.Failed > 0
 	res.hasChanged = res.hasChanged || s.Deleted > 0
 	res.hasWarnings = res.hasWarnings || len(s.Warnings) > 0
 	if s.Failed+s.Declined > 0 {
-		res.fail(r.tree.name, "some files were not stored")
+		res.fail(r.tree.name, "some files were not stored", s.Failed == 0)
 		res.lacks += s.Failed + s.Declined
 		res.report.More = res.lacks - 1
 	}

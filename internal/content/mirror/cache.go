@@ -18,7 +18,7 @@ type listingCache struct {
 	root *os.Root
 	name string
 	has  map[tree.PageID]bool // the pages that are known to be in the file
-	size int                  // of the file; negative if its end is damaged
+	size int                  // the file's length; negative if its end is damaged
 }
 
 // load returns those of the pages with the given IDs that the file has.

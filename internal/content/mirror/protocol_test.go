@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -287,4 +288,40 @@ func TestAReceiverStoresOnlyTheListedContent(t *testing.T) {
 		check.Equal(t, "the round", l.askForRound(l.request(), l.pages.IDs()), 0)
 	}
 	check.Equal(t, "the copy", hosttest.Tree(t, l.inbox+"/run"), "a=a")
+}
+
+func TestOneKeyCannotTakeAllRounds(t *testing.T) {
+	r, key := &Receiver{calls: map[curve.Key]int{}}, curve.Key{1}
+	r.count(key, maxRoundsPerKey)
+	isBusy := func(key curve.Key) bool {
+		_, err := r.serve(t.Context(), &service.Request{CallerKey: key})
+		return errors.Is(err, service.ErrBusy)
+	}
+	check.Equal(t, "it is busy for that key", isBusy(key), true)
+	check.Equal(t, "it is busy for another", isBusy(curve.Key{2}), false)
+	r.count(key, -1)
+	check.Equal(t, "it is busy after a round has ended", isBusy(key), false)
+}
+
+func TestADamagedCacheKeepsItsIntactPages(t *testing.T) {
+	dir := t.TempDir()
+	hosttest.Mkdir(t, filepath.Join(dir, filepath.Dir(listingsDir)), 0o700)
+	root := check.Must(os.OpenRoot(dir))
+	defer root.Close()
+	listing := tree.Listing{{Kind: tree.Dir}}
+	for i := range 500 {
+		listing = append(listing, tree.Entry{Name: fmt.Sprintf("%03d", i), Digest: tree.Digest{1}})
+	}
+	pages := listing.Pages(nil)
+	loadAndSave := func() int {
+		c := listingCache{root: root, name: filepath.Join(listingsDir, "x")}
+		defer c.save(pages)
+		return len(c.load(pages.IDs()))
+	}
+	check.Equal(t, "the pages at first", loadAndSave(), 0)
+	check.Equal(t, "the saved pages", loadAndSave(), len(pages))
+	path := filepath.Join(dir, listingsDir, "x")
+	check.NoError(t, os.Truncate(path, check.Must(os.Stat(path)).Size()-1))
+	check.Equal(t, "the intact pages", loadAndSave(), len(pages)-1)
+	check.Equal(t, "the repaired pages", loadAndSave(), len(pages))
 }

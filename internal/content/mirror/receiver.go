@@ -29,6 +29,8 @@ import (
 const (
 	// maxRounds limits the concurrent rounds of an inbox. Further ones are told that it is busy.
 	maxRounds = 16
+	// maxRoundsPerKey leaves some of them to the other senders.
+	maxRoundsPerKey = maxRounds / 2
 	// maxHead limits the JSON of a request, in bytes. It has the patterns and the mount points.
 	maxHead = 256 << 10
 	// maxKeptEntries limits the entries of all listings that a Receiver keeps for standing mirrors. One that is
@@ -55,6 +57,7 @@ type Receiver struct {
 
 	mu       sync.Mutex
 	running  map[string]*runningRound // guarded by mu; by name in the store
+	calls    map[curve.Key]int        // guarded by mu; the requests that are being served
 	sessions []*keptSession           // guarded by mu; the least recently used comes first
 }
 
@@ -69,7 +72,7 @@ type keptSession struct {
 	Session
 	id      string
 	peer    zyre.ID
-	pages   tree.Pages   // of the last request
+	pages   tree.Pages   // those of the last request
 	listing tree.Listing // likewise
 	cache   listingCache
 	files   int // about how many the copy has
@@ -79,6 +82,7 @@ type keptSession struct {
 func (r *Receiver) Start(m *service.Mesh) (*service.Service, error) {
 	r.mesh = m
 	r.running = map[string]*runningRound{}
+	r.calls = map[curve.Key]int{}
 	return m.Serve(access.MirrorService, r.serve, hooks.LayerEndpoint, service.Parallel(maxRounds), service.Waiting(0))
 }
 
@@ -99,6 +103,10 @@ func parseRequest(body []byte) (req *Request, ids []byte, ok bool) {
 
 // serve performs a round.
 func (r *Receiver) serve(ctx context.Context, call *service.Request) ([]byte, error) {
+	defer r.count(call.CallerKey, -1)
+	if r.count(call.CallerKey, 1) > maxRoundsPerKey && !call.CallerKey.IsZero() {
+		return nil, service.ErrBusy
+	}
 	req, ids, ok := parseRequest(call.Body)
 	if !ok {
 		return nil, service.Fail(codeMalformed, "malformed request for a mirror, or too many patterns or mount points")
@@ -116,6 +124,17 @@ func (r *Receiver) serve(ctx context.Context, call *service.Request) ([]byte, er
 	}
 	r.OnRefusal(call.Caller, req.Top, err)
 	return nil, service.Fail(codeRefused, err.Error())
+}
+
+// count changes the number of a key's requests, and returns it.
+func (r *Receiver) count(key curve.Key, change int) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.calls[key] += change
+	if r.calls[key] == 0 {
+		delete(r.calls, key)
+	}
+	return r.calls[key]
 }
 
 func (r *Receiver) perform(ctx context.Context, call *service.Request, req *Request, ids []byte) (*Summary, error) {
@@ -141,7 +160,8 @@ func (r *Receiver) perform(ctx context.Context, call *service.Request, req *Requ
 	s.peer = call.Caller
 	s.cache.root = t.Receipts.Root()
 	s.cache.name = filepath.Join(listingsDir, tree.Tag(t.Top+"\n"+t.Sender))
-	if from.listing, err = s.update(ctx, from, ids); err != nil {
+	from.listing, err = s.update(ctx, from, ids)
+	if err != nil {
 		return nil, err
 	}
 	round := &Round{Request: req, Tree: t, Listing: from.listing, Origin: from.read, HadOtherSource: r.HadOtherSource(ctx, call.CallerKey, req)}

@@ -140,7 +140,7 @@ func (s *Sender) Open(f hooks.File) (hooks.Readable, int64, error) {
 	for _, r := range rounds {
 		name, isInTree := tree.Below(r.claim.Top, f.Name)
 		e := r.Listing.Get(name)
-		if !isInTree || r.claim.Group != f.Group || e == nil || filemq.SHA256(e.Digest).String() != f.SHA256 {
+		if !isInTree || r.claim.IsCheck || r.claim.Group != f.Group || e == nil || filemq.SHA256(e.Digest).String() != f.SHA256 {
 			continue
 		}
 		dir, err := openSourceDir(r.Dir)

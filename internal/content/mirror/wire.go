@@ -92,7 +92,8 @@ func (w *itemWriter) flush() {
 	}
 	w.part = part[:1]
 	packed, ok := w.packer.Pack(append(w.packed[:0], packedPart), part[1:])
-	if w.packed = packed; ok {
+	w.packed = packed
+	if ok {
 		part = packed
 	}
 	w.err = w.call.Send(w.ctx, part)

@@ -11,7 +11,7 @@ import (
 func TestOldVersionIsReusedOnlyForItsSender(t *testing.T) {
 	long.Only(t)
 	m, r := newRoster(t, firmwareRules)
-	owner := m.member(r.Config(meshtest.Owner), content.Options{})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{Overwrite: true})
 	data := noise(1, 200_000)
 	publish := func(from *station) (had int64) {
 		data = withInsertion(data, 100)

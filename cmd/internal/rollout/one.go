@@ -31,8 +31,8 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 		return nil, errors.Join(errors.New("the files are no longer published"), err)
 	}
 	confirmation, failures, err := o.AwaitFiles(ctx, p, all, false)
-	if len(failures) == 0 {
-		return []Report{confirmation}, err
+	if err == nil && len(failures) == 0 {
+		return []Report{confirmation}, nil
 	}
 	return slices.SortedFunc(maps.Values(failures), func(a, b Report) int { return strings.Compare(a.File, b.File) }), err
 }

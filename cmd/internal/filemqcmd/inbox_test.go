@@ -46,7 +46,7 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 	for name, stays := range want {
 		err := in.Delete(t.Context(), name, time.Now())
 		check.Equal(t, name+" is declined", errors.Is(err, filemq.ErrDeclined), stays)
-		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)
+		check.Equal(t, name+" is gone", in.Rule().Missing(name), !stays)
 	}
 }
 

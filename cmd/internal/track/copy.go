@@ -5,10 +5,10 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
@@ -21,11 +21,10 @@ import (
 
 // A trackedCopy is the destination directory. It implements filestore.Keeper: every file with a receipt is the mirror's.
 type trackedCopy struct {
-	store    *filestore.Store
-	receipts *fileguard.Receipts
-	dir      string
-	events   *transfer.Queue
-	tree     *filestore.Tree // the present round's view
+	store  *filestore.Copies
+	dir    string
+	events *transfer.Queue
+	tree   *filestore.Tree // the present round's view
 }
 
 func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCopy, error) {
@@ -33,48 +32,32 @@ func (t *Mirror) openCopy(log *slog.Logger, events *transfer.Queue) (*trackedCop
 		Dir: t.Dest, AllNames: true, NoWatch: true, NoScan: true, Quiet: -1, Files: math.MaxInt, Logger: log,
 		Archive: t.Archive, Preserve: filestore.ExactModes, SourceHasDir: t.hasDir,
 	}
-	if _, err := os.Stat(filepath.Join(t.Dest, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
-		cfg.FirstDigests = map[string]filemq.SHA256{} // An early release wrote no receipts.
-	}
-	store, err := filestore.Open(cfg)
+	store, err := filestore.OpenCopies(cfg, t.inherit)
 	if err != nil {
 		return nil, err
 	}
-	receipts, err := fileguard.Open(t.Dest, filepath.FromSlash(transfer.ReceiptsName), nil)
-	if err != nil {
-		return nil, errors.Join(err, store.Close())
-	}
-	c := &trackedCopy{store: store, receipts: receipts, dir: t.Dest, events: events}
-	store.RestoreSpellings(receipts)
 	limitGarbage(store.Status().Files)
-	receipts.Damage().Report(log, transfer.LostReceipts)
-	var inherited []fileguard.Receipt
-	wasSeen := sync.OnceValue(func() map[string]bool { return filestore.JournalNames(t.Source) })
-	for name, digest := range cfg.FirstDigests {
-		if _, err := os.Lstat(filepath.Join(t.Source, name)); err == nil || wasSeen()[name] { // The journal also lists the user's files.
-			inherited = append(inherited, transfer.ReceiptOf(name, digest))
-		}
-	}
-	if len(inherited) == 0 {
-		return c, nil
-	}
-	if err := receipts.Put(inherited...); err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	return c, nil
+	return &trackedCopy{store: store, dir: t.Dest, events: events}, nil
+}
+
+// inherit drops the user's files, which the journal lists too.
+func (t *Mirror) inherit(_ *filestore.Store, digests map[string]filemq.SHA256) error {
+	wasSeen := filestore.JournalNames(t.Source)
+	maps.DeleteFunc(digests, func(name string, _ filemq.SHA256) bool {
+		_, err := os.Lstat(filepath.Join(t.Source, name))
+		return err != nil && !wasSeen[name]
+	})
+	return nil
 }
 
 // hasDir reports whether the source has a directory.
 func (t *Mirror) hasDir(name string) bool { return disk.IsDir(filepath.Join(t.Source, name)) }
 
 // isLink reports whether a name is that of a link which a run with --archive has copied.
-func (c *trackedCopy) isLink(name string) bool { return c.receipts.Get(name).MayBeLink() }
-
-// Close closes the store and the receipts.
-func (c *trackedCopy) Close() error { return errors.Join(c.store.Close(), c.receipts.Close()) }
+func (c *trackedCopy) isLink(name string) bool { return c.store.Receipts.Get(name).MayBeLink() }
 
 func (c *trackedCopy) Owner(name string) tree.Owner {
-	if c.receipts.Get(name).IsTombstone() {
+	if c.store.Receipts.Get(name).IsTombstone() {
 		return tree.User
 	}
 	return tree.Own
@@ -94,7 +77,7 @@ func (*trackedCopy) Abandon(context.Context, func(string, filemq.SHA256) bool) {
 func (*trackedCopy) Change(_ context.Context, _ string, change func() error) error { return change() }
 
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
-	return c.store.SetModes(ctx, e, fileguard.Terms{Receipts: c.receipts})
+	return c.store.SetModes(ctx, e, fileguard.Terms{Receipts: c.store.Receipts})
 }
 
 var eventKinds = map[filemq.EventKind]content.Kind{
@@ -110,10 +93,10 @@ func (c *trackedCopy) Notify(ev filemq.Event) {
 }
 
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	p, err := c.store.CreateCopy(want, c.receipts, c.tree.Mark(want.Path))
+	p, err := c.store.CreateCopy(want, c.tree.Mark(want.Path))
 	if errors.Is(err, fs.ErrExist) && c.isLink(want.Path) && !c.tree.Policy.HasTimes { // Without --archive, the store replaces no link.
 		if err = c.tree.Remove(ctx, tree.Removal{Local: &tree.Local{Name: want.Path}, Action: tree.Delete}); err == nil {
-			p, err = c.store.CreateCopy(want, c.receipts, c.tree.Mark(want.Path))
+			p, err = c.store.CreateCopy(want, c.tree.Mark(want.Path))
 		}
 	}
 	return p, err

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -21,7 +21,7 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range map[string]string{transfer.ReceiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
+	for name, text := range map[string]string{filestore.ReceiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
 		hosttest.WriteFile(t, filepath.Join(dst, name), text)
 	}
 	src := t.TempDir()

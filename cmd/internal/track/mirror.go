@@ -160,7 +160,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err != nil {
 		return false, err
 	}
-	defer func() { err = errors.Join(err, dst.Close()) }()
+	defer func() { err = errors.Join(err, dst.store.Close()) }()
 	src, err := t.openSource(log, dst)
 	if err != nil {
 		return false, err

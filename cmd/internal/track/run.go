@@ -136,7 +136,7 @@ func (r *trackRun) checkStopped(snapshot *mirror.Snapshot) error {
 	var names []string
 	for i := 0; snapshot != nil && i < len(snapshot.Listing); i++ {
 		e := &snapshot.Listing[i]
-		if e.Kind.HasContent() && (r.isOutdated(e.Name) || r.isNew(e)) && !r.dst.receipts.Get(e.Name).Covers(e.Digest) {
+		if e.Kind.HasContent() && (r.isOutdated(e.Name) || r.isNew(e)) && !r.dst.store.Receipts.Get(e.Name).Covers(e.Digest) {
 			names = append(names, e.Name)
 		}
 	}
@@ -172,7 +172,7 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	defer r.startClock()
 	wasCopied := func(name string) bool { return r.copied != nil && r.copied.Listing.Get(name) != nil }
 	t := &filestore.Tree{
-		Store: r.dst.store, Receipts: r.dst.receipts, Keeper: r.dst, DirOwner: fileguard.AnyOwner, Tag: r.src.tag, Disks: snapshot.Disks,
+		Store: r.dst.store.Store, Receipts: r.dst.store.Receipts, Keeper: r.dst, DirOwner: fileguard.AnyOwner, Tag: r.src.tag, Disks: snapshot.Disks,
 		Policy:    tree.Policy{Exact: r.Exact, InTheWay: tree.Rename, HasTimes: r.Archive, HasGroups: disk.HasModes, Growth: tree.Anything},
 		IsSenders: true, WasSeen: r.src.wasSeen,
 	}

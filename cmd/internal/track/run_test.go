@@ -21,7 +21,7 @@ func newRun(t *testing.T, m *Mirror) *trackRun {
 	log, events := slog.New(slog.DiscardHandler), transfer.NewQueue()
 	close(events.Ended)
 	dst := check.Must(m.openCopy(log, events))
-	t.Cleanup(func() { check.NoError(t, dst.Close()) })
+	t.Cleanup(func() { check.NoError(t, dst.store.Close()) })
 	src := check.Must(m.openSource(log, dst))
 	t.Cleanup(src.close)
 	return &trackRun{Mirror: m, src: src, dst: dst, startClock: func() {}}

@@ -7,22 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
-
-// ReceiptsName is the file in which track and filemq client record the digests of copied files. Its receipts
-// have no sender.
-const ReceiptsName = ".filemq/receipts"
-
-// LostReceipts is the consequence of damage to that file.
-const LostReceipts = "the records of some copied files were lost, so those files are treated as your own, and are not deleted"
-
-// ReceiptOf returns the receipt of a file in a mirror.
-func ReceiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
-	return fileguard.Receipt{Name: name, SHA256: digest.String()}
-}
 
 // DeclareMirrorOutput declares the standard output of a daemon that copies files. Scripts act on its JSON
 // events, while its text is only a log.

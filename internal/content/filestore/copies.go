@@ -3,42 +3,90 @@ package filestore
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
-// CreateCopy is Create for a directory with a single source. The file gets a receipt with the mark, and Commit renames
-// a file that the user has created or modified, unless that has the same content.
-func (s *Store) CreateCopy(want filemq.Entry, receipts *fileguard.Receipts, mark string) (filemq.Partial, error) {
-	p, err := s.CreateWith(want, fileguard.Terms{BeforeRename: receipts.Follow})
+// ReceiptsName is the file in which Copies records the digests of its files. Its receipts have no sender.
+const ReceiptsName = ownDir + "/receipts"
+
+// Copies is a directory with a single source: that of "zyre track" or "zyre filemq client".
+type Copies struct {
+	*Store
+	Receipts *fileguard.Receipts
+}
+
+// OpenCopies opens such a directory. If a release without receipts has written it, inherit gets Config.FirstDigests,
+// and must leave only the digests of the files that count as copies.
+func OpenCopies(cfg Config, inherit func(s *Store, digests map[string]filemq.SHA256) error) (*Copies, error) {
+	if _, err := os.Stat(filepath.Join(cfg.Dir, ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
+		cfg.FirstDigests = map[string]filemq.SHA256{}
+	}
+	store, err := Open(cfg)
 	if err != nil {
 		return nil, err
 	}
-	return copyPartial{p, s, receipts, mark}, nil
+	receipts, err := fileguard.Open(cfg.Dir, filepath.FromSlash(ReceiptsName), nil)
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	c := &Copies{store, receipts}
+	receipts.Damage().Report(store.cfg.Logger, "the records of some copied files were lost, so those files are treated as your own, and are not deleted")
+	store.RestoreSpellings(receipts)
+	if len(cfg.FirstDigests) == 0 {
+		return c, nil
+	}
+	err = inherit(store, cfg.FirstDigests)
+	var inherited []fileguard.Receipt
+	for name, digest := range cfg.FirstDigests {
+		inherited = append(inherited, fileguard.Receipt{Name: name, SHA256: digest.String()})
+	}
+	if err = errors.Join(err, receipts.Put(inherited...)); err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+// Close closes the store and the receipts.
+func (c *Copies) Close() error { return errors.Join(c.Store.Close(), c.Receipts.Close()) }
+
+// Rule returns the rule for the source.
+func (c *Copies) Rule() fileguard.Rule { return fileguard.Rule{Receipts: c.Receipts, Store: c.Store} }
+
+// CreateCopy is like Create, but the file gets a receipt with the mark. Commit renames a file that the user has created
+// or modified, unless that has the same content.
+func (c *Copies) CreateCopy(want filemq.Entry, mark string) (filemq.Partial, error) {
+	p, err := c.CreateWith(want, fileguard.Terms{BeforeRename: c.Receipts.Follow})
+	if err != nil {
+		return nil, err
+	}
+	return copyPartial{p, c, mark}, nil
 }
 
 type copyPartial struct {
 	Partial
-	s        *Store
-	receipts *fileguard.Receipts
-	mark     string
+	to   *Copies
+	mark string
 }
 
 // Commit implements filemq.Partial.
 func (p copyPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	check := func(next filemq.SHA256, isFree bool) (present filemq.SHA256, err error) {
-		if p.s.cfg.Preserve != ExactModes { // The file comes from another host.
-			err = p.receipts.CheckSideFile(ctx, is.Path, next)
+		if p.to.cfg.Preserve != ExactModes { // The file comes from another host.
+			err = p.to.Receipts.CheckSideFile(ctx, is.Path, next)
 		}
 		if err != nil || isFree {
 			return present, err
 		}
-		return fileguard.Rule{Receipts: p.receipts, Store: p.s}.MakeRoom(ctx, is.Path, next, p.s.cfg.Logger)
+		return p.to.Rule().MakeRoom(ctx, is.Path, next, p.to.cfg.Logger)
 	}
-	got, err := fileguard.Terms{Receipts: p.receipts}.Commit(ctx, p.Partial, is, fileguard.Receipt{Mirror: p.mark}, check)
+	got, err := fileguard.Terms{Receipts: p.to.Receipts}.Commit(ctx, p.Partial, is, fileguard.Receipt{Mirror: p.mark}, check)
 	if errors.Is(err, fileguard.ErrIdentical) {
-		p.s.DropPart(is.Path)
+		p.to.DropPart(is.Path)
 		return is, nil
 	}
 	return got, err

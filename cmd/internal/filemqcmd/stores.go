@@ -78,7 +78,8 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 	for i, link := range cfg.Links {
 		cfg.Links[i] = console.ExpandHome(link)
 	}
-	if d.Store, err = filestore.Open(cfg); err != nil {
+	d.Store, err = filestore.Open(cfg)
+	if err != nil {
 		return nil, err
 	}
 	f.open[top] = d

@@ -24,7 +24,7 @@ type linkedFiles struct {
 	directories map[string]string   // the name in watcher of each watched directory
 	names       map[string][]string // by the name of their file in watcher
 	failed      bool                // some directory cannot be found
-	watcher     *Watch              // of the root of the file system; nil while there are few files
+	watcher     *Watch              // has names below "/"; nil while there are few files
 }
 
 // checkLinked checks the linked files that have a change notification, and a subset of the others.

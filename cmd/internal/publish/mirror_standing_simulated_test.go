@@ -15,19 +15,28 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// edit writes a file of the source, and gives it the time of the simulation, by which a mirror judges its age.
+// edit writes a file of the source without truncating it, and gives it the time of the simulation, by which a mirror
+// judges its age.
 func (s *publishScene) edit(name, text string) {
-	s.write(name, text)
-	check.NoError(s.t, os.Chtimes(filepath.Join(s.source, name), time.Time{}, time.Now()))
+	file := check.Must(os.OpenFile(filepath.Join(s.source, name), os.O_WRONLY|os.O_CREATE, 0o600))
+	check.Must(file.WriteString(text))
+	check.NoError(s.t, file.Close())
+	check.NoError(s.t, os.Chtimes(file.Name(), time.Time{}, time.Now()))
+}
+
+// replace is like edit, but atomic, so that no scan sees the real time, and takes the file for settled.
+func (s *publishScene) replace(name, text string) {
+	s.edit("../next", text)
+	check.NoError(s.t, os.Rename(filepath.Join(s.source, "../next"), filepath.Join(s.source, name)))
 }
 
 // keepEditing writes a new version of a file five times a second, and returns the last one.
-func (s *publishScene) keepEditing(name string, d time.Duration, next func(last string) string) string {
+func (s *publishScene) keepEditing(name string, d time.Duration, write func(name, text string), next func(last string) string) string {
 	old, _ := os.ReadFile(filepath.Join(s.source, name))
 	text := string(old)
 	for range d / (200 * time.Millisecond) {
 		text = next(text)
-		s.edit(name, text)
+		write(name, text)
 		time.Sleep(200 * time.Millisecond)
 	}
 	return text
@@ -39,11 +48,13 @@ func TestAStandingMirrorFollowsAGrowingFile(t *testing.T) {
 		nas := s.start("nas", "receive DIR --archive")
 		p := s.start("p", "publish SRC --mirror --stay")
 		appendLine := func(last string) string { return last + "a line\n" }
-		written := s.keepEditing("log", time.Second, appendLine)
+		written := s.keepEditing("log", time.Second, s.edit, appendLine)
 		for range 3 {
-			next := s.keepEditing("log", 15*time.Second, appendLine)
+			next := s.keepEditing("log", 15*time.Second, s.edit, appendLine)
 			copied := nas.read("log")
-			check.Equal(t, "the copy is a prefix, and at most 15 s old", strings.HasPrefix(next, copied) && len(copied) >= len(written), true)
+			if !strings.HasPrefix(next, copied) || len(copied) < len(written) {
+				t.Errorf("the copy has %d bytes, want a prefix with at least the %d of 15 s ago:\n%s", len(copied), len(written), p.output)
+			}
 			written = next
 		}
 		p.wantText(t, "transferred)", true)
@@ -60,7 +71,7 @@ func TestAStandingMirrorWaitsForAFileThatIsRewritten(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		rewrite := func(last string) string { return fmt.Sprint(len(last), last) }
 		s.edit("other", "x")
-		last := s.keepEditing("db", 20*time.Second, rewrite)
+		last := s.keepEditing("db", 20*time.Second, s.replace, rewrite)
 		nas.wantTree(t, "db=settled other=x")
 		check.Equal(t, "the notices", strings.Count(p.output.String(), "waiting to publish run/db"), 1)
 		time.Sleep(5 * time.Second)

@@ -28,7 +28,8 @@
 //
 //   - [ErrNoInstance]: no node offers the service. The call did not run.
 //   - [ErrBusy]: every instance rejected it. The call did not run.
-//   - [ErrInDoubt]: the instance disconnected or did not respond in time. The call may have run.
+//   - [ErrInDoubt]: the instance disconnected, did not respond in time, or interrupted the handler
+//     in order to close. The call may have run.
 //   - roster.ErrDenied: the roster's rules deny this caller, or all instances. The call did not
 //     run. The error is also a [*Failure] with code 403.
 //   - a [*Failure]: the instance reports that the call failed or was rejected. With code 408

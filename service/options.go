@@ -91,7 +91,7 @@ func Key(key string) CallOption {
 func Line(name, value string) CallOption {
 	return func(o *callOptions) {
 		err := wire.CheckLine(name, value)
-		if name == "timeout" || name == "credit" || name == "key" || name == pacer.Line {
+		if name == "timeout" || name == "credit" || name == "key" || name == pacer.Line || name == engine.RetryLine {
 			err = fmt.Errorf("header line %q: the name is reserved by the protocol", name)
 		}
 		if err == nil {

@@ -7,6 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// RetryLine marks a call that was sent to an instance only because that may know its key. If it does not, it refuses
+// the call instead of queuing it.
+const RetryLine = "zsv-retry"
+
 // keyAffinities remembers which instance received each of this node's idempotency keys. Instances
 // do not know each other's keys, so a retry has to go to the same one.
 type keyAffinities struct {
@@ -19,7 +23,7 @@ type keyAffinity struct {
 	key      string
 	instance zre.ID
 	attempts int    // attempts that it has not refused
-	last     uint64 // the number of the call that has made the latest attempt
+	lastID   string // the ID of the latest attempt
 }
 
 // affinityKey returns the key in keyAffinities, or "" if the call may go to any instance.
@@ -55,11 +59,11 @@ func (h *keyAffinities) sent(c *Call, limit int) {
 	}
 	if known := h.of(c); known != nil && known.instance == c.sentTo {
 		known.attempts++
-		known.last = c.number
+		known.lastID = c.id
 		return
 	}
 	h.forget(key)
-	h.byKey[key] = h.order.PushBack(&keyAffinity{key: key, instance: c.sentTo, attempts: 1, last: c.number})
+	h.byKey[key] = h.order.PushBack(&keyAffinity{key: key, instance: c.sentTo, attempts: 1, lastID: c.id})
 	if h.order.Len() > limit {
 		h.forget(h.order.Front().Value.(*keyAffinity).key)
 	}

@@ -79,7 +79,7 @@ func (e *Engine) missedKey(c *Call, m *wire.Message) bool {
 	if c.req.Key == "" || c.pace.parts || !slices.Contains([]string{m.Word(1), m.Word(3)}, unknownKeyWord) {
 		return false
 	}
-	if known := e.affinities.of(c); known != nil && known.last == c.number { // The instance may accept a later attempt.
+	if known := e.affinities.of(c); known != nil && known.lastID == c.id { // The instance may accept a later attempt.
 		e.affinities.forget(known.key)
 	}
 	if !c.instance.hasLeft() {

@@ -166,6 +166,8 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	c.sentAt = now
 	in.calls++
 	in.penalty.sent(now)
+	known := e.affinities.of(c)
+	isRetry := known != nil && known.instance == in.id && c.peer.calls[known.lastID] == nil // It could overtake one in flight.
 	c.peer.calls[c.id] = c
 	e.affinities.sent(c, e.cfg.Limits.Keys)
 	e.open(now, c)
@@ -177,6 +179,9 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	b = wire.AppendNumber(b, "credit", c.window)
 	if c.req.Key != "" {
 		b = wire.AppendLine(b, "key", c.req.Key)
+	}
+	if isRetry && e.hasBetterInstance(c) {
+		b = wire.AppendNumber(b, RetryLine, 1)
 	}
 	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c, naming.IsUpkeepID(c.id)}, true
 }

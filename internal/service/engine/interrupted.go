@@ -1,6 +1,9 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/internal/base/naming"
+import (
+	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
+)
 
 // A handler that is interrupted because its service closes has no result, as if its node had crashed. An
 // idempotent call then moves to another instance, or waits for the next one.
@@ -16,7 +19,11 @@ var serviceEnded = &Failure{CodeFailed, naming.ErrServiceEnded.Error()}
 func (e *Engine) interrupted(a *Call, f *Failure) {
 	c := a.root()
 	if !c.req.Idempotent || !c.req.To.IsZero() { // The next instance usually has another ID.
-		e.failAttempt(a, naming.Interrupted(f))
+		err := naming.Interrupted(f)
+		if *f == *serviceEnded { // Any other failure is the result of the handler.
+			err = errtext.New(err.Error(), err, ErrInDoubt)
+		}
+		e.failAttempt(a, err)
 		return
 	}
 	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.

@@ -118,7 +118,7 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	case r == nil && (e.isClosedTo(o, from, id) || !o.hasSlotFor(p)):
 		e.reply(from, "BUSY", "", refusalWords(key, id)...)
 		return ErrBusy
-	case !o.hasSlotFor(p):
+	case r != nil && len(r.answers) > 0 && !o.hasSlotFor(p): // One answer for each known key needs no slot.
 		e.reply(from, "BUSY", "", id)
 		return ErrBusy
 	case len(m.Body) > e.cfg.Limits.Message:
@@ -131,8 +131,9 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	size := int64(len(m.Body))
 	mayStart := e.mayStart(o, p.origin, size)
 	if r == nil {
-		hasRoom := mayStart || e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
-		if !hasRoom {
+		_, isRetry := m.Line(RetryLine)
+		mayQueue := !isRetry && e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
+		if !mayStart && !mayQueue {
 			e.reply(from, "BUSY", "", refusalWords(key, id)...)
 			return ErrBusy
 		}

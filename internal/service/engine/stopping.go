@@ -33,7 +33,7 @@ func (e *Engine) SetStopping(id zre.ID, isStopping bool) {
 	}
 }
 
-// hasBetterInstance reports whether a call that was sent could go to an instance that is not stopping. A call that
+// hasBetterInstance reports whether a call that was sent could go to another instance that is not stopping. A call that
 // may not wait stays, because it would fail if that instance refused it.
 func (e *Engine) hasBetterInstance(c *Call) bool {
 	s := e.services[c.name]
@@ -41,7 +41,7 @@ func (e *Engine) hasBetterInstance(c *Call) bool {
 		return false
 	}
 	return slices.ContainsFunc(e.usable(c, s), func(in *instance) bool {
-		return in.rank(e.now, c.req.Name) == rankGood && !c.hasTried(in)
+		return in != c.instance && in.rank(e.now, c.req.Name) == rankGood && !c.hasTried(in)
 	})
 }
 

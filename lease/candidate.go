@@ -129,6 +129,9 @@ func (c *candidate) leave(l *Lease) {
 	c.perform(c.engine.GiveUp(clock.MonoSinceBoot(), tickets...), &l.frees)
 	l.held = c.term != nil && c.term.lease == l
 	if l.held {
+		if hooks.Of(c.mesh.Node()).IsClosing() {
+			c.term.end(errDetached)
+		}
 		c.release()
 	}
 	c.leases = slices.DeleteFunc(c.leases, func(other *Lease) bool { return other == l })

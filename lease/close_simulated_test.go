@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -178,6 +179,27 @@ func TestTermEndsWithItsMesh(t *testing.T) {
 		if took := time.Since(began); !errors.Is(err, zyre.ErrClosed) || took > 5100*time.Millisecond {
 			t.Errorf("Hold returned %v after %v", err, took)
 		}
+		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) || !errors.Is(cause, zyre.ErrClosed) {
+			t.Errorf("the term ended with %v", cause)
+		}
+	})
+}
+
+func TestShutdownEndsATermAfterTheHandlersOfAnOlderEndpoint(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		_, opts := addVoters(t, lan, "ann")
+		bob := meshtest.AddHost(lan, "bob")
+		var term *lease.Term
+		check.Must(bob.Mesh.Serve("work", func(context.Context, *service.Request) ([]byte, error) {
+			time.Sleep(5 * time.Second)
+			return nil, term.Context().Err()
+		}))
+		bob.Mesh.Node().OnShutdown("cleanup", func(context.Context) error { return nil })
+		term = check.Must(openJob(t, bob, opts).Hold(within(t, time.Minute)))
+		time.AfterFunc(time.Second, func() { _ = bob.Mesh.Node().Shutdown(t.Context()) })
+		_, err := bob.Mesh.Call(t.Context(), "work", nil)
+		check.NoError(t, err)
+		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
 		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) || !errors.Is(cause, zyre.ErrClosed) {
 			t.Errorf("the term ended with %v", cause)
 		}

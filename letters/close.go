@@ -28,6 +28,8 @@ const (
 var errInTransaction = errors.New("the handler has called Delivery.Begin, which blocks other writes to the box until the handler returns: " +
 	"call this before Begin")
 
+var errUnfinished = errors.New("a handler is still running, or its response was not sent")
+
 // Close stops sending and receiving. It waits for running handlers until ctx is done, and then
 // cancels them. It also cancels them after 30 s, unless service.Options.Patient is set. While Close
 // waits, those handlers can still use the box, but other callers get zyre.ErrClosed. Close may be
@@ -64,7 +66,7 @@ func (b *Box) Close(ctx context.Context) error {
 	switch {
 	case !first:
 		return nil
-	case errors.Is(b.closeErr, context.Canceled):
+	case errors.Is(b.closeErr, errUnfinished):
 		return errors.Join(b.closeErr, ctx.Err())
 	}
 	return b.closeErr
@@ -138,7 +140,11 @@ func (b *Box) closeServices() error {
 	errs := make([]error, len(services))
 	var all sync.WaitGroup
 	for i, s := range services {
-		all.Go(func() { errs[i] = s.Close(ctx) })
+		all.Go(func() {
+			if s.Close(ctx) != nil { // The error is that of ctx, which the caller of Close does not know.
+				errs[i] = errUnfinished
+			}
+		})
 	}
 	all.Wait()
 	return errors.Join(errs...)

@@ -2,7 +2,9 @@ package letters_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,5 +46,28 @@ func TestEndpointsStayOpenWhileShutdownWaitsForALetter(t *testing.T) {
 			check.NoError(t, err)
 		}
 		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+	})
+}
+
+func TestShutdownBlamesOnlyTheHandlerThatIsRunning(t *testing.T) {
+	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
+		bob.handles("drive", func(context.Context, *letters.Delivery) ([]byte, error) {
+			time.Sleep(10 * time.Second)
+			return nil, nil
+		})
+		check.Must(bob.Mesh.Serve("idle", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		ann.posts(letters.Letter{Service: "drive"})
+		time.Sleep(2 * time.Second)
+		cause := errors.New("the grace period is over")
+		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Second, cause)
+		defer cancel()
+		err := bob.Mesh.Node().Shutdown(ctx)
+		for target, want := range map[error]bool{cause: true, context.DeadlineExceeded: true, context.Canceled: false} {
+			check.Equal(t, fmt.Sprintf("%q matches %q", err, target), errors.Is(err, target), want)
+		}
+		for text, want := range map[string]bool{`"drive"`: true, "after running handlers": true, `"idle"`: false} {
+			check.Equal(t, fmt.Sprintf("%q contains %s", err, text), strings.Contains(err.Error(), text), want)
+		}
+		time.Sleep(10 * time.Second)
 	})
 }

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
@@ -36,7 +37,7 @@ func causeOf(err error, f *Failure) failureCause {
 		return programEnded
 	case hasCode:
 		return ownFailure
-	case errors.Is(err, zyre.ErrClosed):
+	case errors.Is(err, zyre.ErrClosed), errors.Is(err, syscall.ECONNREFUSED):
 		return layerClosed
 	case errors.Is(err, context.Canceled):
 		return cutShort
@@ -56,6 +57,6 @@ func (x *execution) noteInterruption(cause failureCause) {
 		m.hasExplainedOrder = true
 		m.mu.Unlock()
 		defer m.mu.Lock()
-		m.log.Load().Warn("Shutdown has closed a map, letter box, lease or endpoint that a handler still uses: open it before calling Serve", "service", s.name)
+		m.log.Load().Warn("a handler has failed during Shutdown because something that it uses is closed: if that is on this node, open it before calling Serve", "service", s.name)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/virtual"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
@@ -179,9 +180,9 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		return nil, fmt.Errorf("service %q is already offered by this node", name)
 	}
 	g.own = append(g.own, s)
-	// Shutdown closes layers in reverse order of creation. The service is a layer of its own, so that
-	// it closes before the maps and boxes that its handler uses.
-	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.shutDown}
+	// The service is a layer of its own, so that it closes before what its handler uses.
+	isPassive := strings.HasPrefix(name, naming.MapService) || strings.HasPrefix(name, naming.LeaseService)
+	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.shutDown, IsEndpoint: s.isApplication(), IsPassive: isPassive}
 	hooks.LayersOf(m.node).Add(s.layer)
 	first := m.services[service] == nil
 	if first {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -343,7 +344,7 @@ func TestShutdownCancelsHandlersAfter30Seconds(t *testing.T) {
 }
 
 func TestALayerThatClosesFirstInterruptsItsHandlers(t *testing.T) {
-	for cause, warnings := range map[error]int{zyre.ErrClosed: 1, context.Canceled: 0} {
+	for cause, warnings := range map[error]int{zyre.ErrClosed: 1, syscall.ECONNREFUSED: 1, context.Canceled: 0} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			var log strings.Builder
 			ann := meshtest.AddHost(lan, "ann")

@@ -79,7 +79,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	}
 	hooks.Of(sm).Holders = sm.holders
 	hooks.Of(sm).HasUnshared = sm.hasUnshared
-	sm.layer = &hooks.Layer{Name: fmt.Sprintf("shared map %q", name), Close: sm.Close}
+	sm.layer = &hooks.Layer{Name: fmt.Sprintf("shared map %q", name), Close: sm.Close, IsPassive: true}
 	for phase := range sm.reached {
 		sm.reached[phase] = make(chan struct{})
 	}

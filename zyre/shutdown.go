@@ -38,8 +38,8 @@ const (
 //
 //	node.OnShutdown("HTTP server", server.Shutdown)
 //
-// A function that is registered after Mesh.Serve therefore runs while handlers are still running. Register
-// what the handlers use, such as a database, before that call.
+// A function that is registered after Mesh.Serve therefore runs while handlers are still running, and while all
+// shared maps, letter boxes and leases are open. Register what the handlers use, such as a database, before that call.
 //
 // remove unregisters f. It may be called more than once, and does not wait for a running f.
 // f is never called if it is registered after Shutdown has begun to close the node itself.
@@ -60,11 +60,12 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // together, each labeled with the name of its layer.
 //
 // A node that offers services first announces that it is stopping, so that calls and letters prefer other
-// instances. Each endpoint of a service is a layer. Open maps and other layers before the endpoints whose
-// handlers use them.
+// instances. Each endpoint of a service is a layer. Shared maps, letter boxes and leases stay open until all
+// endpoints have closed, whenever they were opened. Open anything else that handlers use before their endpoints.
 //
 // If the deadline of ctx passes during the call, the remaining layers abort their work. If the node drops
-// messages because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
+// messages because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed. An error that reports the
+// deadline also includes its [context.Cause].
 //
 // If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit. A deadline
 // that has passed before the call counts as a cancellation. You can therefore defer Shutdown with the
@@ -156,6 +157,13 @@ func (s *teardown) start(ctx, given context.Context, n *Node) {
 		if errors.Is(s.err, context.Canceled) && errors.Is(given.Err(), context.DeadlineExceeded) {
 			s.err = errtext.New(s.err.Error(), s.err, given.Err())
 		}
+		if errors.Is(layerCtx.Err(), context.DeadlineExceeded) {
+			<-ctx.Done() // It has the same deadline, but its own timer.
+		}
+		isLate := errors.Is(given.Err(), context.DeadlineExceeded) && errors.Is(s.err, context.DeadlineExceeded)
+		if cause := context.Cause(given); isLate && !errors.Is(s.err, cause) {
+			s.err = errors.Join(s.err, fmt.Errorf("zyre: the context of Shutdown has ended: %w", cause))
+		}
 	}()
 }
 
@@ -208,7 +216,11 @@ func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
 		go s.closeLayer(layerCtx, l, n, result)
 		returned, err := awaitLayer(layerCtx, result, timeout)
 		if hadTime && ctx.Err() != nil {
-			s.delay = " after " + l.Name + " had used up the time"
+			name := l.Name
+			if l.IsEndpoint { // It also waits for the other endpoints. The errors name those that were busy.
+				name = "running handlers"
+			}
+			s.delay = " after " + name + " had used up the time"
 		}
 		if returned && errors.Is(err, context.Canceled) && context.Cause(layerCtx) == errGraceOver {
 			err = fmt.Errorf("%w: %w", err, errGraceOver)

@@ -19,6 +19,11 @@ type Layer struct {
 	// Stopping is called before Shutdown closes the first layer, with the time at which it will abort one, or the
 	// zero time. It is called again if the context of Shutdown is canceled. It may be nil.
 	Stopping func(deadline time.Time)
+	// IsEndpoint marks an endpoint of the application.
+	IsEndpoint bool
+	// IsPassive marks a layer that handlers may use, and that runs no code of the application. It stays open for as
+	// long as any endpoint does.
+	IsPassive bool
 }
 
 // Layers is the stack of a node's open layers. The zero value is empty and safe for concurrent use.
@@ -50,22 +55,20 @@ func (s *Layers) Remove(l *Layer) {
 	}
 }
 
-// Top returns the layer that was added last, or nil.
-func (s *Layers) Top() *Layer {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.stack) == 0 {
-		return nil
-	}
-	return s.stack[len(s.stack)-1]
-}
+// Top returns the layer that closes next, or nil.
+func (s *Layers) Top() *Layer { return s.Below(nil) }
 
-// Below returns the layer that closes after l, or nil.
+// Below returns the layer that closes after l, or nil. If l is nil, it returns the one that closes first.
 func (s *Layers) Below(l *Layer) *Layer {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if i := slices.Index(s.stack, l); i > 0 {
-		return s.stack[i-1]
+	older := s.all()
+	if l != nil {
+		older = older[:max(slices.Index(older, l), 0)]
+	}
+	hasEndpoint := slices.ContainsFunc(older, func(l *Layer) bool { return l.IsEndpoint })
+	for _, next := range slices.Backward(older) {
+		if !next.IsPassive || !hasEndpoint {
+			return next
+		}
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
@@ -47,7 +48,7 @@ func randomApp(rng *rand.Rand, hasAmpleTime bool) (parts []appPart) {
 		for j, other := range parts {
 			if other.kind == "endpoint" {
 				parts[i].callees = append(parts[i].callees, other.name)
-			} else if j > i {
+			} else if j > i && (other.kind == "cleanup" || other.kind == "http") { // Its OnShutdown function separates them.
 				break
 			}
 		}
@@ -70,12 +71,9 @@ type appRequest struct {
 func (req appRequest) encode() []byte { return check.Must(json.Marshal(req)) }
 
 // An appWrite stores or sends a key.
-type appWrite struct {
-	part  string
-	write func(ctx context.Context, key string) error
-}
+type appWrite = func(ctx context.Context, key string) error
 
-// runApp is the program of a server. Each handler writes to everything that was opened before it.
+// runApp is the program of a server. Each handler writes to everything that is open, in whatever order it was opened.
 func (r *rolling) runApp(ctx context.Context, dir, name string) error {
 	path := filepath.Join(dir, "letters.db")
 	cfg := zyre.Config{Name: name, Discard: true}
@@ -92,12 +90,12 @@ func (r *rolling) runApp(ctx context.Context, dir, name string) error {
 		return nil
 	})
 	check.Must(m.Serve("save", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
-	var writes []appWrite
+	var writes sync.Map // of appWrite, by part
 	for _, p := range r.parts {
 		if p.kind == "endpoint" || p.kind == "single" && name == "server0" {
-			check.Must(m.Serve(p.name, r.handler(m, run, writes)))
+			check.Must(m.Serve(p.name, r.handler(m, run, &writes)))
 		} else if write := r.open(ctx, m, p, path); write != nil {
-			writes = append(writes, appWrite{p.name, write})
+			writes.Store(p.name, write)
 		}
 	}
 	run.isSteady.Store(true)
@@ -121,7 +119,7 @@ func (r *rolling) runApp(ctx context.Context, dir, name string) error {
 }
 
 // open starts a part, and returns how handlers write to it, if they can.
-func (r *rolling) open(ctx context.Context, m *service.Mesh, p appPart, boxPath string) func(context.Context, string) error {
+func (r *rolling) open(ctx context.Context, m *service.Mesh, p appPart, boxPath string) appWrite {
 	switch p.kind {
 	case "map":
 		sm := check.Must(shared.Open(ctx, m, p.name, shared.Options{}))
@@ -167,7 +165,7 @@ func (r *rolling) hold(l *lease.Lease) {
 	}
 }
 
-func (r *rolling) handler(m *service.Mesh, run *appRun, writes []appWrite) service.Handler {
+func (r *rolling) handler(m *service.Mesh, run *appRun, writes *sync.Map) service.Handler {
 	return func(ctx context.Context, call *service.Request) ([]byte, error) {
 		var req appRequest
 		check.NoError(r.t, json.Unmarshal(call.Body, &req))
@@ -196,9 +194,13 @@ func (r *rolling) handler(m *service.Mesh, run *appRun, writes []appWrite) servi
 				return nil, err
 			}
 		}
-		for _, w := range writes {
-			key := w.part + "/" + req.ID
-			if err := w.write(ctx, key); err != nil {
+		for _, p := range r.parts {
+			write, isOpen := writes.Load(p.name)
+			if !isOpen {
+				continue
+			}
+			key := p.name + "/" + req.ID
+			if err := write.(appWrite)(ctx, key); err != nil {
 				return nil, err
 			}
 			r.written.Store(key, true)

@@ -94,7 +94,7 @@ linters:
         # The parts of the library import only what is below them: the core without package zyre, and
         # pure engines. chat and zrelog are built on the layers, and tests may use anything.
         parts:
-          files: ["${base-path}/internal/**", "!${base-path}/internal/{chat,zrelog,zyretest,testing,suite}/**", "!$test"]
+          files: ["${base-path}/internal/**", "!${base-path}/internal/{chat,zrelog,zyretest,testing,suite,content/filestore}/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/zyremesh/go-zyre/internal/
@@ -104,6 +104,20 @@ linters:
             - github.com/zyremesh/go-zyre/link$
             - github.com/zyremesh/go-zyre/filemq/engine$
           deny: [{pkg: github.com/zyremesh/go-zyre, desc: "pass plain values, or move the code to its user"}]
+        # It implements filemq/dirstore.
+        filestore:
+          files: ["${base-path}/internal/content/filestore/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/zyremesh/go-zyre/internal/base/
+            - github.com/zyremesh/go-zyre/internal/content/
+            - github.com/zyremesh/go-zyre/internal/hooks$
+            - github.com/zyremesh/go-zyre/zre$
+            - github.com/zyremesh/go-zyre/curve$
+            - github.com/zyremesh/go-zyre/filemq$
+            - github.com/zyremesh/go-zyre/filemq/engine$
+            - github.com/zyremesh/go-zyre/filemq/memstore$
+          deny: [{pkg: github.com/zyremesh/go-zyre, desc: a store knows no node}]
         # The directories of internal are ordered like the public packages: base, then the core, then the layers.
         base:
           files: ["${base-path}/internal/base/**", "!$test"]

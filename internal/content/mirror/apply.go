@@ -39,7 +39,7 @@ type applier struct {
 	removed      map[*tree.Local]bool
 	spent        map[string]tree.Removal // in the last try, the files that make room once no put reads them
 	progressed   time.Time               // see noteProgress
-	canceled     error                   // of any change
+	canceled     error                   // the cancellation that has ended a change, if any
 	hasLeftovers bool                    // a copy that the source lacks stays for now
 	isLastTry    bool                    // the deletions have been made
 	again        []tree.Put              // those that may succeed after the deletions

@@ -44,7 +44,7 @@ type Result struct {
 type Report struct {
 	Needs       int64             `json:"needs,omitempty"` // the bytes of the files that the copy lacks
 	Results     []Result          `json:"results,omitempty"`
-	Differences []tree.Difference `json:"differences,omitempty"` // of a check
+	Differences []tree.Difference `json:"differences,omitempty"` // what a check has found
 	Summary     *Summary          `json:"summary,omitempty"`     // ends the round
 }
 

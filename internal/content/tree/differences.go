@@ -1,7 +1,6 @@
 package tree
 
 import (
-	"maps"
 	"slices"
 )
 
@@ -41,12 +40,12 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 	for _, put := range p.Put {
 		pairs = append(pairs, Pair{put.Entry, put.Old})
 	}
-	implied := maps.Clone(p.implied)
+	isAdded := map[string]bool{}
 	for _, pair := range pairs {
 		add(pair.Entry, pair.kind())
-		for dir := Parent(pair.Name); implied[dir] != nil; dir = Parent(dir) {
-			add(implied[dir], Missing)
-			delete(implied, dir)
+		for dir := Parent(pair.Name); p.implied[dir] != nil && !isAdded[dir]; dir = Parent(dir) {
+			add(p.implied[dir], Missing)
+			isAdded[dir] = true
 		}
 	}
 	for _, pair := range p.Touch {

@@ -141,7 +141,7 @@ func Changes(a, b Listing) (names []string) {
 
 // Tops returns those of the names that are not below another one, in order.
 func Tops(names map[string]bool) (tops []string) {
-	for name := range names {
+	for name := range names { // in any order
 		dir := Parent(name)
 		for dir != "" && !names[dir] {
 			dir = Parent(dir)
@@ -158,7 +158,7 @@ func Tops(names map[string]bool) (tops []string) {
 // those, they are the unchanged files from which their content could be copied.
 func (l Listing) Scope(changed map[string]bool) (tops []string) {
 	scope, isWanted := map[string]bool{}, map[Digest]bool{}
-	for name := range changed {
+	for name := range changed { // in any order
 		scope[name] = true
 		if e := l.Get(name); e != nil && e.Kind.HasContent() {
 			isWanted[e.Digest] = true

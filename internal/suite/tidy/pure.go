@@ -62,7 +62,7 @@ func isPure(dir string) bool {
 // I/O, read a clock, lock or log, and package maps, whose iterators are unordered.
 var pureImports = []string{
 	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
-	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
+	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "hash/fnv", "io", "io/fs", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
 	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
 	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/unicode/norm",
 	"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform",

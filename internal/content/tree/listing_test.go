@@ -82,3 +82,10 @@ func TestChanges(t *testing.T) {
 		return nil
 	})
 }
+
+func TestAScopeHasOneHolderOfEachContent(t *testing.T) {
+	l := Listing{dir(""), file("a", 2), file("b", 2), file("c", 3), file("new", 2)}
+	if got, want := l.Scope(map[string]bool{"new": true}), []string{"a", "new"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -93,18 +93,19 @@ func TestAPageIsLimited(t *testing.T) {
 
 func TestMalformedListingsAreRefused(t *testing.T) {
 	for name, l := range map[string]Listing{
-		"empty":               nil,
-		"no top":              {file("a", 2)},
-		"the top is a file":   {file("", 2)},
-		"out of order":        {dir(""), file("b", 2), file("a", 2)},
-		"a name twice":        {dir(""), file("a", 2), file("a", 3)},
-		"no parent":           {dir(""), file("a/b", 2)},
-		"below a link":        {dir(""), file("a", 1), file("a/b", 2)},
-		"below an unseen one": {dir(""), {Name: "a", Kind: Unknown}, file("a/b", 2)},
-		"a kind of a copy":    {dir(""), {Name: "a", Kind: Gone}},
-		"more than rwx":       {dir(""), {Name: "a", Mode: 0o4755}},
-		"a negative size":     {dir(""), {Name: "a", Size: -1}},
-		"a long name":         {dir(""), file(strings.Repeat("a", maxName+1), 2)},
+		"empty":                       nil,
+		"no top":                      {file("a", 2)},
+		"the top is a file":           {file("", 2)},
+		"out of order":                {dir(""), file("b", 2), file("a", 2)},
+		"a name twice":                {dir(""), file("a", 2), file("a", 3)},
+		"out of order, then in order": {dir(""), file("b", 2), file("a", 2), file("c", 2)},
+		"no parent":                   {dir(""), file("a/b", 2)},
+		"below a link":                {dir(""), file("a", 1), file("a/b", 2)},
+		"below an unseen one":         {dir(""), {Name: "a", Kind: Unknown}, file("a/b", 2)},
+		"a kind of a copy":            {dir(""), {Name: "a", Kind: Gone}},
+		"more than rwx":               {dir(""), {Name: "a", Mode: 0o4755}},
+		"a negative size":             {dir(""), {Name: "a", Size: -1}},
+		"a long name":                 {dir(""), file(strings.Repeat("a", maxName+1), 2)},
 	} {
 		if _, err := transmit(l.Pages(nil)); err == nil {
 			t.Errorf("%s: it was accepted", name)

@@ -135,7 +135,7 @@ func (r *Round) setPolicy() {
 	r.policy = t.Policy
 	r.policy.TakesOver = r.Force
 	r.policy.ModeOf = t.ModeOf
-	r.policy.IsDue = func(name string) bool { return r.due == nil || r.due[name] }
+	r.policy.IsDue = func(string) bool { return true }
 	r.policy.Ignores = func(name string, isDir bool) bool {
 		return r.Excludes.Cover(name, isDir) || (name != "" && t.Keeper.Refusal(t.Name(name), isDir) != nil)
 	}
@@ -163,13 +163,23 @@ func (r *Round) setDue(s *Session) (changed map[string]bool) {
 		changed[name] = true
 	}
 	r.due = maps.Clone(changed)
+	wasLeaf := map[string]bool{}
 	for name := range changed {
-		// Something may be in the place of the directories of an entry, and a deletion may leave them empty.
-		for dir, isListed := name, r.Listing.Get(name) != nil; dir != ""; {
-			if dir = tree.Parent(dir); isListed || r.Listing.Get(dir) == nil {
-				r.due[dir] = true
-			}
+		if e := s.previous.Get(name); e != nil && e.Kind != tree.Dir {
+			wasLeaf[name] = true
 		}
+		for name != "" { // Its directories may be missing, blocked or left empty.
+			name = tree.Parent(name)
+			r.due[name] = true
+		}
+	}
+	r.policy.IsDue = func(name string) bool {
+		// What the copy has below a former file or unreadable name was in no listing, so it changes with that name.
+		dir := name
+		for dir != "" && !wasLeaf[dir] {
+			dir = tree.Parent(dir)
+		}
+		return r.due[name] || dir != ""
 	}
 	r.changed = changed
 	return changed

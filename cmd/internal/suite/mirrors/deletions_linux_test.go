@@ -282,7 +282,10 @@ func (s *sender) losses(before, after tree) (wrong []string) {
 		})
 		// Without keys, all senders' directories count as one's. An empty one also gives way to a file.
 		isEmptied := n.isDir() && s.sees(name) && !s.files[name].isDir() && (!strings.HasPrefix(path.Base(name), "user") || s.hasFileAbove(name))
-		if !isKept && !isEmptied && !s.mayRemove(name, n) {
+		// Only files record their disk, so a disk that has had none is not missed.
+		isUnrecorded := n.isDir() && s.unknown == "disk" && within(name, "disk") && !strings.HasPrefix(path.Base(name), "user") &&
+			!slices.ContainsFunc(names(before), func(file string) bool { return within(file, "disk") && strings.HasPrefix(before[file].content, s.name) })
+		if !isKept && !isEmptied && !isUnrecorded && !s.mayRemove(name, n) {
 			wrong = append(wrong, fmt.Sprintf("lost: %s, a %v", name, n))
 		}
 	}

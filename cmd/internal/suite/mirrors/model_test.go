@@ -211,6 +211,11 @@ func (m *model) explain(seen tree) (dest map[string]entry, wrong []string) {
 			continue
 		}
 		n := seen[name]
+		wasDir := func(old string) bool { return m.dest[old].isDir() && isRenamed(old, name) && m.wasOffered(old) }
+		if m.isTrack && n.isDir() && strings.Contains(name, ".changed-") && slices.ContainsFunc(names(m.dest), wasDir) {
+			dest[name] = entry{node: n, owner: either} // It was renamed with the user's files in it.
+			continue
+		}
 		old, existed := m.dest[name]
 		isUnchanged := existed && old.content == n.content
 		if !isUnchanged && !slices.Contains(m.offered[name], n.content) {
@@ -299,11 +304,19 @@ func (m *model) missing(want tree, dest map[string]entry, growing string) (wrong
 			wrong = append(wrong, fmt.Sprintf("no copy: %s, a %v", name, n))
 		case !isCurrent:
 			wrong = append(wrong, fmt.Sprintf("wrong copy: %s is %s %v, and the source has a %v", name, e.owner, e.node, n))
+		case m.isTrack && e.isDir() && e.mode&^m.copyMode(n) == 0 && holdsOthers(dest, want, name): // It stays private.
 		case m.preserve && e.owner == command && e.mode != m.copyMode(n):
 			wrong = append(wrong, fmt.Sprintf("wrong mode: %s is a %v, and the source has a %v", name, e.node, n))
 		}
 	}
 	return wrong
+}
+
+// holdsOthers reports whether a directory contains anything but the command's copies of want.
+func holdsOthers(dest map[string]entry, want tree, dir string) bool {
+	return slices.ContainsFunc(names(dest), func(name string) bool {
+		return name != dir && within(name, dir) && (dest[name].owner != command || dest[name].content != want[name].content)
+	})
 }
 
 // behind describes what a command that keeps running has yet to do. For publish, deleted lists the files that it must retract.
@@ -318,8 +331,8 @@ func (m *model) behind(dest map[string]entry, deleted []string) []string {
 	wrong := m.missing(want, dest, "")
 	for _, name := range names(dest) {
 		_, isInSource := m.source[name]
-		holdsOthers := slices.ContainsFunc(names(dest), func(inner string) bool { return within(inner, name) && dest[inner].owner != command })
-		if !isInSource && !holdsOthers && (m.isTrack || slices.Contains(deleted, name)) {
+		holdsUsers := slices.ContainsFunc(names(dest), func(inner string) bool { return within(inner, name) && dest[inner].owner != command })
+		if !isInSource && !holdsUsers && (m.isTrack || slices.Contains(deleted, name)) {
 			wrong = append(wrong, fmt.Sprintf("not deleted: %s, a %v", name, dest[name].node))
 		}
 	}

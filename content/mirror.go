@@ -82,6 +82,7 @@ type keeper struct {
 	*inbox
 	origin     filemq.Origin // where it serves pieces
 	reinstalls bool          // see filestore.Claim
+	hiddenErr  error         // why the tree accepts no hidden names from it, or nil
 }
 
 func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, error) {
@@ -89,8 +90,9 @@ func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, 
 	t := &filestore.Tree{
 		Store: c.in, Receipts: k.senders.Receipts, Keeper: k, Top: name, Sender: k.sender, DirOwner: c.treeOwnerOf(k.sender),
 		Tag: tree.Tag(k.sender), Disks: claim.Disks, Policy: tree.Policy{Overwrite: c.opt.Overwrite, HasTimes: true},
-		MayHandOver: !k.senders.secure || c.guard.Policy().IsRoster(), IsLate: c.adoptions.isLate,
+		IsLate: c.adoptions.isLate,
 	}
+	t.Policy.MayHandOver = !k.senders.secure || c.guard.Policy().IsRoster()
 	k.mirror = t
 	adopter := k.sender
 	if !k.senders.secure {
@@ -112,6 +114,7 @@ func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, 
 		}
 	}
 	if !c.adoptions.isWaitingFor(name, adopter) || !c.guard.Allows(k.rights.key, access.Publish, claim.Top+"/*") {
+		k.hiddenErr = k.rights.checkTree(name + "/x")
 		return t, nil
 	}
 	t.Adopt = func(isFinished bool) error { return c.adopt(name, adopter, k.senderName(), isFinished) }
@@ -154,6 +157,8 @@ func (k *keeper) Refusal(name string, isDir bool) error {
 	switch policy := r.c.guard.Policy(); {
 	case strings.Contains(name, "/.") && treeentry.IsState(name):
 		return errOwnState
+	case k.hiddenErr != nil && r.c.isHidden(name):
+		return k.hiddenErr
 	case policy == nil:
 		return nil
 	case !r.c.from.matches(&r.peer, r.key):

@@ -185,7 +185,7 @@ func TestAnotherSendersMirrorNeedsForce(t *testing.T) {
 
 func TestAnAdoptionHandsOverAnotherSendersMirror(t *testing.T) {
 	long.Only(t)
-	inEachKindOfMesh(t, func(t *testing.T, u *users, _ string, flagsOf func(string) string) {
+	inEachKindOfMesh(t, func(t *testing.T, u *users, kind string, flagsOf func(string) string) {
 		inbox := filepath.Join(u.homes, "inbox")
 		nas := u.start("nas", "receive "+inbox+" --archive"+flagsOf("nas"))
 		u.useSource(".git/HEAD", "a", "b", "only-ann")
@@ -198,6 +198,11 @@ func TestAnAdoptionHandsOverAnotherSendersMirror(t *testing.T) {
 		u.run("bob", "publish SRC --mirror"+flagsOf("bob")).wantExit(t, 1, "nothing was adopted")
 		u.useSource(".git/HEAD", ".git/new", "a")
 		u.write("b", "bob")
+		if kind == "passphrase" { // Only the first key can change a file, so bob gets only the identical ones.
+			u.run("bob", "publish SRC --mirror"+flagsOf("bob")).wantExit(t, 1, "ADOPTED   2 files", "another sender has delivered")
+			nas.wantTree(t, ".git/HEAD=x .git/new=x a=x b=x only-ann=x")
+			return
+		}
 		u.run("bob", "publish SRC --mirror"+flagsOf("bob")).wantExit(t, 0, "ADOPTED   4 files")
 		u.run("ann", "publish SRC --mirror"+flagsOf("ann")).wantExit(t, 1, anotherSender)
 		nas.wantTree(t, ".git/HEAD=x .git/new=x a=x b=bob")

@@ -83,9 +83,8 @@ type Tree struct {
 	Disks    tree.Disks  // end them
 	Policy   tree.Policy // the receiver's part; without functions
 
-	IsSource    bool // it is the sender's source itself
-	IsSenders   bool // the sender has created or adopted its top directory
-	MayHandOver bool // --force can take it from another sender
+	IsSource  bool // it is the sender's source itself
+	IsSenders bool // the sender has created or adopted its top directory
 	// Adopt is nil unless the tree is waiting for this sender. It is called before and after the adoption.
 	Adopt func(isFinished bool) error
 	// IsLate, if not nil, reports whether a file has arrived while the tree was waiting.
@@ -106,6 +105,14 @@ func (t *Tree) Name(name string) string { return cmp.Or(tree.Join(t.Top, name), 
 func (t *Tree) Mark(name string) string {
 	below, _ := tree.Below(t.Top, name)
 	return t.Tag + t.Disks.Of(below)
+}
+
+// IsOwn reports whether an entry is the sender's.
+func (t *Tree) IsOwn(name string, isDir bool) bool {
+	if isDir {
+		return t.Store.ownerOf(t.Name(name)) == t.DirOwner
+	}
+	return t.Keeper.Owner(t.Name(name)) == tree.Own
 }
 
 // Feeders returns the mirrors of the store, except those whose directories are missing or empty.

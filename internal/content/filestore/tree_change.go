@@ -39,7 +39,7 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 			names = append(names, name)
 		}
 	}
-	if top := topOf(t.Top); t.Top == top && top != "" && (adopts || s.TreeOwner(top) != "" && !t.IsSenders && local[0].Owner == tree.Own) {
+	if top := topOf(t.Top); t.Top == top && top != "" && adopts {
 		isShared := func(l tree.Local) bool {
 			return l.Kind == tree.Dir && accessOf(&l.Entry).GroupOnlyBits()&disk.GroupWrite != 0
 		}

@@ -9,6 +9,7 @@ import (
 	"hash"
 	"io/fs"
 	"maps"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -102,7 +103,7 @@ func (x *examination) add(name string, info fs.FileInfo, isDeep, isOnMount bool)
 	case info.Mode().IsRegular() || info.Mode().Type() == fs.ModeSymlink:
 		x.describeFile(&l, info)
 	}
-	l.IsPinned = x.mounts[full] || (isOnMount && x.policy.Exact && l.Owner != tree.Own)
+	l.IsPinned = x.mounts[full] || (isOnMount && x.policy.Exact && l.Owner != tree.Own) || (l.Owner == tree.User && x.isHostsLink(full, info))
 	at := len(x.local)
 	x.local = append(x.local, l)
 	if !info.IsDir() || !isDeep || x.ctx.Err() != nil || x.policy.Ignores(name, true) {
@@ -117,6 +118,18 @@ func (x *examination) add(name string, info fs.FileInfo, isDeep, isOnMount bool)
 		x.local[at].Kind = tree.Unknown
 		x.local[at].IsPinned = true
 	}
+}
+
+// isHostsLink reports whether an entry is a link from an adopted tree to the rest of this host, such as the interpreter
+// of a virtualenv. The source's target may not exist here, so only --exact moves such a link of the user aside.
+func (x *examination) isHostsLink(name string, info fs.FileInfo) bool {
+	isAdopted := x.limit.IsAdopted || x.Adopt != nil
+	if info.Mode().Type() != fs.ModeSymlink || !isAdopted || x.Policy.Exact || x.Policy.InTheWay != tree.SetAside {
+		return false
+	}
+	target, _ := x.Store.files.root.Readlink(filepath.FromSlash(name)) // An empty one is not inside.
+	_, isInside := treeentry.Resolve(topOf(name), name, filepath.ToSlash(target))
+	return !isInside
 }
 
 // spelling returns the name of a listed entry in the normalization form of its sender.

@@ -56,7 +56,7 @@ func (r *Round) describe(plan *tree.Plan) {
 const maxBatch = 256
 
 // check reports the differences that a plan has found.
-func (r *Round) check(plan *tree.Plan, local []tree.Local) {
+func (r *Round) check(plan *tree.Plan) {
 	all, unnamed := plan.Differences(&r.policy)
 	for i := range r.Listing {
 		if e := &r.Listing[i]; r.refusal(e) != nil {
@@ -69,27 +69,14 @@ func (r *Round) check(plan *tree.Plan, local []tree.Local) {
 		r.Report(Report{Differences: batch})
 	}
 	r.summary.Unnamed = unnamed
-	if !r.ownsTop {
-		r.summary.Unnamed = r.countBlindly(local)
+	if unnamed > 0 && len(r.Excludes) > 0 {
+		r.summary.Warnings = append(r.summary.Warnings, "for entries that did not come from this sender, --check ignores patterns with ? or [, and * matches only whole words")
 	}
 	var blocked []string
 	for _, pair := range plan.Blocked {
 		blocked = append(blocked, pair.Name)
 	}
 	r.summary.warn("a run cannot store %s, because something that is not the sender's unmodified copy is in the way", r.Top, blocked)
-}
-
-// countBlindly returns 1 if a directory of the user has a surplus entry that is not the sender's, and otherwise 0.
-// With wildcards and an exact count, repeated checks would spell out the names there.
-func (r *Round) countBlindly(local []tree.Local) int {
-	literal := slices.DeleteFunc(slices.Clone(r.Excludes), func(p Pattern) bool { return strings.ContainsAny(p.Glob, "*?[{") })
-	for i := range local {
-		l, isDir := &local[i], local[i].Kind == tree.Dir
-		if l.Owner != tree.Own && r.Listing.Get(l.Name) == nil && !literal.Cover(l.Name, isDir) && r.Tree.Keeper.Refusal(r.Tree.Name(l.Name), isDir) == nil {
-			return 1
-		}
-	}
-	return 0
 }
 
 // refusal returns why a file of the source is not the sender's to publish, or nil.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,6 +47,22 @@ func (all Patterns) Cover(name string, isDir bool) bool {
 		isDir = true
 	}
 	return false
+}
+
+var word = regexp.MustCompile(`[\pL\pM\pN]+`)
+
+// byWords returns a function like Cover, for which a wildcard matches no part of a word: "core*" covers "core.1", but
+// not "cores". It omits the patterns that test single characters.
+func (all Patterns) byWords() func(name string, isDir bool) bool {
+	delimit := func(text string) string { return word.ReplaceAllString(text, "\x00$0\x00") }
+	var delimited Patterns
+	for _, p := range all {
+		if !strings.ContainsAny(p.Glob, "?[") {
+			p.Glob = delimit(p.Glob)
+			delimited = append(delimited, p)
+		}
+	}
+	return func(name string, isDir bool) bool { return len(delimited) > 0 && delimited.Cover(delimit(name), isDir) }
 }
 
 // maxExpansions limits the patterns of a peer once their braces are expanded, and so the time to match a name.

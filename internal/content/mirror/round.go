@@ -35,7 +35,6 @@ type Round struct {
 
 	policy     tree.Policy
 	feeder     tree.Feeder
-	ownsTop    bool            // the directory was created for the sender, or handed over to it
 	isRecorded bool            // the directory has a tree.Feeder
 	changed    map[string]bool // the names that have changed or are pending; nil in a first round
 	due        map[string]bool // those and their directories; likewise
@@ -106,7 +105,7 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	}
 	r.describe(plan)
 	if r.IsCheck {
-		r.check(plan, local)
+		r.check(plan)
 		return &r.summary, nil
 	}
 	return &r.summary, r.apply(ctx, s, plan, source)
@@ -136,8 +135,15 @@ func (r *Round) setPolicy() {
 	r.policy.TakesOver = r.Force
 	r.policy.ModeOf = t.ModeOf
 	r.policy.IsDue = func(string) bool { return true }
+	excludes := r.Excludes.Cover
+	if r.IsCheck { // Otherwise, repeated checks could spell out the names of the user's files.
+		coversWords := r.Excludes.byWords()
+		excludes = func(name string, isDir bool) bool {
+			return coversWords(name, isDir) || (r.Excludes.Cover(name, isDir) && t.IsOwn(name, isDir))
+		}
+	}
 	r.policy.Ignores = func(name string, isDir bool) bool {
-		return r.Excludes.Cover(name, isDir) || (name != "" && t.Keeper.Refusal(t.Name(name), isDir) != nil)
+		return excludes(name, isDir) || (name != "" && t.Keeper.Refusal(t.Name(name), isDir) != nil)
 	}
 	r.setRights()
 }
@@ -197,9 +203,8 @@ func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Fee
 		hasMarks := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Mark == tree.Marked })
 		r.feeder.IsOwner = len(local) <= 1 || (hasMarks && local[0].Owner == tree.Own)
 	}
-	r.ownsTop = t.IsSenders && len(local) > 0 && local[0].Owner == tree.Own
 	adopts := t.Adopt != nil
-	takesOver := rivalry != tree.NoRival && r.Force && (t.MayHandOver || rivalry == tree.OtherSource)
+	takesOver := rivalry != tree.NoRival && r.Force && (r.policy.MayHandOver || rivalry == tree.OtherSource)
 	switch {
 	case adopts && !r.mayAdopt(local, rivalry):
 		return nil, errUnrelated
@@ -222,13 +227,13 @@ func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Fee
 
 // mayAdopt reports whether a directory that is waiting for its mirror looks like a copy of this source.
 func (r *Round) mayAdopt(local []tree.Local, rivalry tree.Rivalry) bool {
-	t, policy := r.Tree, r.policy
-	if t.IsLate == nil || (r.isRecorded && rivalry == tree.NoRival && r.feeder.IsOwner) {
+	t := r.Tree
+	if t.IsLate == nil || (r.isRecorded && rivalry == tree.NoRival && r.feeder.IsOwner && t.IsSenders) {
 		return true
 	}
 	// Otherwise, a sender could make up a majority for itself, or spoil that of another.
-	policy.Ignores = func(name string, isDir bool) bool { return t.IsLate(t.Name(name)) || r.policy.Ignores(name, isDir) }
-	return tree.MayAdopt(r.Listing, local, &policy)
+	isLate := func(l tree.Local) bool { return t.IsLate(t.Name(l.Name)) }
+	return tree.MayAdopt(r.Listing, slices.DeleteFunc(slices.Clone(local), isLate), &r.policy)
 }
 
 // handOver gives the directory to this mirror. A check only pretends to.
@@ -237,7 +242,7 @@ func (r *Round) handOver(ctx context.Context, local []tree.Local, rivals []tree.
 	taken := tree.HandOver(r.Listing, local, &r.policy, rivalry, adopts)
 	r.feeder.IsSettled = false
 	r.feeder.IsOwner = r.feeder.IsOwner || adopts || slices.ContainsFunc(rivals, func(f tree.Feeder) bool { return f.Top == t.Top && f.IsOwner })
-	t.IsSenders = t.IsSenders || adopts || (len(local) > 0 && local[0].Owner == tree.Own)
+	t.IsSenders = t.IsSenders || adopts
 	if r.IsCheck {
 		r.summary.warn("a run would first hand %s over to this mirror", r.Top, []string{""})
 		return nil

@@ -86,11 +86,15 @@ func (p *Plan) Loses() bool {
 
 // MayAdopt reports whether a source has the paths of at least half of the files in a directory. Hidden files count only
 // if there are no others: two unrelated repositories have much of .git in common, and two clones may have little.
+// Ignored entries do not count, but unless the directory is empty, the source must have at least one of its paths.
 func MayAdopt(source Listing, local []Local, policy *Policy) bool {
 	var visible, hidden struct{ shared, all int }
+	isEmpty := true
 	for i := range local {
 		l := &local[i]
-		if l.Kind == Dir || l.Kind == Gone || policy.Ignores(l.Name, false) {
+		isIgnored, isFile := policy.Ignores(l.Name, l.Kind == Dir), l.Kind != Dir && l.Kind != Gone
+		isEmpty = isEmpty && !isIgnored && !isFile // An ignored directory was not examined.
+		if isIgnored || !isFile {
 			continue
 		}
 		count := &visible
@@ -105,7 +109,7 @@ func MayAdopt(source Listing, local []Local, policy *Policy) bool {
 	if visible.all == 0 {
 		visible = hidden
 	}
-	return 2*visible.shared >= visible.all
+	return isEmpty || 2*visible.shared >= max(1, visible.all)
 }
 
 // HandOver makes the sender the owner of the unmodified copies from other mirrors, and returns them. With adopts, it
@@ -119,11 +123,11 @@ func HandOver(source Listing, local []Local, policy *Policy, rivalry Rivalry, ad
 		switch {
 		case policy.Ignores(l.Name, l.Kind == Dir):
 		case l.Kind == Dir:
-			isTaken = l.Owner != Own && (l.Owner != User || isAdopted)
+			isTaken = l.Owner != Own && (isAdopted || (l.Owner != User && policy.MayHandOver))
 		case l.IsCopy(): // Without a rival, a disk that is missing may return.
 			isTaken = l.Mark == Foreign || (l.Mark == Marked && l.IsStranded() && rivalry != NoRival)
 		default:
-			isTaken = isAdopted || (l.isMirrored() && (l.Owner != Other || adopts))
+			isTaken = isAdopted || (l.isMirrored() && (l.Owner != Other || (adopts && policy.MayHandOver)))
 		}
 		if isTaken {
 			*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned}

@@ -65,6 +65,7 @@ func TestMayAdopt(t *testing.T) {
 		{[]string{"a", "x"}, true},
 		{[]string{"a", "x", "y"}, false},
 		{[]string{"a", "excluded", "x"}, true},
+		{[]string{"excluded"}, false},
 		{[]string{"d"}, false},
 		{[]string{".1", ".2", "a"}, true},
 		{[]string{".git", "x"}, false},
@@ -77,12 +78,16 @@ func TestMayAdopt(t *testing.T) {
 		}
 		check.Equal(t, fmt.Sprint("a directory with ", c.files), MayAdopt(source, local, policy), c.want)
 	}
+	for name, want := range map[string]bool{"empty": true, "excluded": false} {
+		check.Equal(t, "a directory with only the directory "+name, MayAdopt(source, []Local{{Entry: dir("")}, {Entry: dir(name)}}, policy), want)
+	}
 }
 
 func TestHandOver(t *testing.T) {
 	forSeeds(t, func(g generator) error {
 		old, policy, adopts := g.listing(), g.policy(), g.oneIn(2)
 		source, before, rivalry := g.edit(old, g.IntN(4)), copyOf(old), pick(g, NoRival, OtherSource, OtherSender)
+		policy.MayHandOver = !g.oneIn(3)
 		g.disturb(before)
 		local := slices.Clone(before)
 		taken := HandOver(source, local, policy, rivalry, adopts)
@@ -101,7 +106,7 @@ func TestHandOver(t *testing.T) {
 				wrong = "was taken, although it is ignored, or it could now be deleted"
 			case !isAdopted && (was.Owner == User || was.IsModified || (was.Kind != Dir && was.Mark == Unmarked)):
 				wrong = "was taken, although no mirror has made it"
-			case was.Kind != Dir && was.Owner == Other && !adopts:
+			case was.Owner == Other && ((was.Kind != Dir && !adopts) || (!isAdopted && !policy.MayHandOver)):
 				wrong = "was taken from another sender"
 			case was.IsStranded() && was.IsCopy() && was.Mark == Marked && rivalry == NoRival:
 				wrong = "has lost the record of its disk"
@@ -110,7 +115,7 @@ func TestHandOver(t *testing.T) {
 				return fmt.Errorf("%q %s:%s", was.Name, wrong, describe(source, before))
 			}
 		}
-		if left := RivalryIn(local, policy); adopts && left != NoRival {
+		if left := RivalryIn(local, policy); adopts && policy.MayHandOver && left != NoRival {
 			return fmt.Errorf("the rivalry %d is left:%s", left, describe(source, local))
 		}
 		return nil

@@ -62,6 +62,9 @@ type Policy struct {
 	HasGroups  bool   // and one of only the group
 	Growth     Growth
 
+	// MayHandOver means that a sender can get the entries of another. Otherwise, it can only adopt identical ones.
+	MayHandOver bool
+
 	// Ignores reports whether a name is excluded, or is not the sender's to publish. Nothing happens to it.
 	Ignores func(name string, isDir bool) bool
 	// IsDue reports whether a name may be changed. Other differences are only reported.

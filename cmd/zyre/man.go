@@ -21,7 +21,7 @@ func newMan() *cobra.Command {
 		Long: `Write a manual page for each command into a directory. SOURCE_DATE_EPOCH sets
 their date.`,
 		Example: "  zyre man /usr/local/share/man/man1",
-		Args:    cli.Wants(1, 1, "a directory"),
+		Args:    cli.Paths(1, 1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err

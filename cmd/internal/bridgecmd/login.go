@@ -1,6 +1,7 @@
 package bridgecmd
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -20,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // login holds the credential and certificate files that the bridge and its server authenticate
@@ -108,7 +110,7 @@ func (l *login) load(cmd *cobra.Command, urlHasUser, isOwnHub bool) error {
 		if part.file.path == "" && part.other.path == "" {
 			continue
 		}
-		err := part.check()
+		err := cmp.Or(fileguard.CheckPath(part.file.path), fileguard.CheckPath(part.other.path), part.check())
 		isFromFlag := part.file.isFlag() || part.other.isFlag()
 		if err != nil && isFromFlag {
 			return &console.UsageError{Err: err}

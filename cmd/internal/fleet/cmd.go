@@ -70,7 +70,7 @@ func NewCommand() *cobra.Command {
 			flags.IsClient = keep == ""
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				if keep != "" {
-					return runRecorder(ctx, m, console.ExpandHome(keep), metrics, out)
+					return runRecorder(ctx, m, keep, metrics, out)
 				}
 				return runInventory(ctx, m, opt, out, cmd.ErrOrStderr())
 			})
@@ -79,7 +79,7 @@ func NewCommand() *cobra.Command {
 	cli.DurationVar(cmd.Flags(), &opt.wait, "wait", 2*time.Second, "`time` to wait for receivers")
 	cmd.Flags().BoolVar(&opt.all, "all", false, "with a roster, also list the members that did not answer, with what the recorders know about them")
 	cmd.Flags().BoolVar(&opt.summary, "summary", false, "print one row for each device, and totals for each version")
-	cmd.Flags().StringVar(&keep, "keep", "", "run as a recorder until stopped, and store the record in this `file`")
+	cli.PathVar(cmd.Flags(), &keep, "keep", "run as a recorder until stopped, and store the record in this `file`")
 	cmd.Flags().StringVar(&metrics, "metrics", "", "with --keep, serve Prometheus metrics at this `address`; anyone who reaches it sees the members' names")
 	flags.Add(cmd)
 	return cmd

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -74,6 +75,9 @@ func stateDir() string {
 // open opens the log that the flags select.
 func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
 	db, dsn := f.locate(h.create)
+	if err := fileguard.CheckPath(db); err != nil { // It may come from a variable.
+		return nil, err
+	}
 	switch {
 	case db != "" && dsn != "":
 		return nil, console.Usagef("--db ($%s) and --dsn ($%s) cannot be used together", envLogDB, envLogDSN)

@@ -1,6 +1,7 @@
 package pipe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -115,7 +117,7 @@ func (s *session) openBox(ctx context.Context, path string) error {
 		return nil
 	}
 	path, err := letterscmd.BoxPath(path)
-	if err != nil {
+	if err = cmp.Or(err, fileguard.CheckPath(path)); err != nil {
 		return err
 	}
 	turn, err := letterscmd.AwaitTurn(ctx, path, s.rawStderr)

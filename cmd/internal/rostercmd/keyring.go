@@ -55,7 +55,7 @@ revoke peers without restarting them.`,
 func newKeyringAllow() *cobra.Command {
 	return &cobra.Command{
 		Use: "allow KEYRING KEY|CERTIFICATE [NAME]", Short: "Allow a key",
-		Args: cli.Wants(2, 3, "KEYRING, a key or a certificate, and an optional NAME"),
+		Args: cli.Paths(2, 3, "KEYRING, a key or a certificate, and an optional NAME"),
 		Long: `Add a public key to a keyring. Pass the 40-character key or a certificate file.
 If the keyring does not exist, it is created as a file. A key that is already
 listed is left unchanged.`,
@@ -69,7 +69,7 @@ listed is left unchanged.`,
 			if len(args) > 2 {
 				who.Name = args[2]
 			}
-			ring := keyringFile(console.ExpandHome(args[0]))
+			ring := keyringFile(args[0])
 			added, err := ring.allow(who)
 			if err == nil && !added {
 				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "the key is already in the keyring")
@@ -82,7 +82,7 @@ listed is left unchanged.`,
 func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
-		Args: cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"),
+		Args: cli.Paths(2, 2, "KEYRING and a key, a certificate or a name"),
 		Long: `Remove a public key, or all keys with a given name, from a keyring. If the
 argument is both a name and the path of a certificate file, the key in that
 certificate is removed too.
@@ -94,7 +94,7 @@ peer if the peer knows that passphrase.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := keyOf(args[1])
 			isKey := err == nil
-			revoked, err := keyringFile(console.ExpandHome(args[0])).revoke(func(l curve.Listed) bool {
+			revoked, err := keyringFile(args[0]).revoke(func(l curve.Listed) bool {
 				hasKey := isKey && l.Key == who.Key
 				return hasKey || lookup.SameName(l.Name, args[1])
 			})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -43,6 +44,10 @@ type trackRun struct {
 	missing  map[string]bool  // the names that have failed in it, and those that have been changing in all rounds
 	warnings []string         // those of the last round that has examined everything, and all since
 	deleted  int
+
+	// These stand in for the ID of a source that has none.
+	listed   tree.Listing    // that of the last round
+	vanished map[string]bool // the names that have left it, while their copies remain
 }
 
 // run copies until ctx is done. A finite run then takes up to finishTime to complete the copy, unless moved is done.
@@ -177,7 +182,7 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 		IsSenders: true, WasSeen: r.src.wasSeen,
 	}
 	if r.src.tag == "" {
-		t.WasSeen = wasCopied
+		t.WasSeen = r.noteVanished(snapshot.Listing)
 	}
 	if r.Adopt {
 		t.Adopt = func(bool) error {
@@ -217,6 +222,21 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	r.deleted += summary.Deleted
 	r.warn(summary.Warnings, isAudit)
 	return summary, nil
+}
+
+// noteVanished returns the filestore.Tree.WasSeen for a round that copies a listing.
+func (r *trackRun) noteVanished(next tree.Listing) func(name string) bool {
+	if r.vanished == nil {
+		r.vanished = map[string]bool{}
+	}
+	for _, name := range tree.Changes(r.listed, next) {
+		if next.Get(name) == nil {
+			r.vanished[name] = true
+		}
+	}
+	r.listed = next
+	maps.DeleteFunc(r.vanished, func(name string, _ bool) bool { return r.dst.Owner(name) != tree.Own })
+	return func(name string) bool { return r.vanished[name] }
 }
 
 // findMissing returns the next value of r.missing after a round.

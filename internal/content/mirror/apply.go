@@ -78,6 +78,7 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 		return err
 	}
 	s.previous = r.Listing
+	s.disks = r.Tree.Disks
 	s.pending = a.pending
 	if r.due == nil {
 		r.feeder.IsSettled = !a.hasLeftovers

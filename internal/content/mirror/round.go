@@ -15,6 +15,7 @@ import (
 // A Session is what the receiving end remembers between the rounds of one run. The zero value precedes the first.
 type Session struct {
 	previous tree.Listing      // as of the last round that has ended; nil before the first
+	disks    tree.Disks        // likewise
 	pending  map[string]string // the names that have stayed due, each with the reason for which it has failed, if any
 }
 
@@ -75,7 +76,7 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 		trust = filestore.TrustChangeTime
 	case !isFirst:
 		changed := r.setDue(s)
-		if !r.IsAudit {
+		if !r.IsAudit && maps.Equal(s.disks, r.Tree.Disks) { // Neither listing has what was deleted on an unmounted disk.
 			tops = source.Scope(changed)
 			source = source.Select(tops)
 		}

@@ -183,10 +183,12 @@ func (p *planner) removes(l *Local) bool {
 	case !p.isLost[above.Name] && (l.Owner == Own || (l.Owner == User && p.Exact)):
 		action = Delete
 	}
+	// What the mirror has delivered is no hotfix. It may have left the source while its directory could not be seen.
+	isDelivered := l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
 	switch {
 	case action == Keep:
 		p.Extra = append(p.Extra, l)
-	case !p.IsDue(l.Name):
+	case !p.IsDue(l.Name) && !isDelivered:
 		p.Drifted = append(p.Drifted, l.Name)
 	case p.isNeeded[l.Name]:
 		p.Needed = append(p.Needed, l)

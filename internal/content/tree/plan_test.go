@@ -145,7 +145,8 @@ func TestAPlanLeavesAloneWhatIsIgnoredUnknownOrNotDue(t *testing.T) {
 	forRounds(t, func(r *round) error {
 		for _, l := range r.before {
 			e := r.sourceOf(l.Name)
-			isDue := r.IsDue(l.Name) || (e.Kind != Dir && r.IsDue(e.Name))
+			isMissedDeletion := e.Kind == Dir && e.Name != l.Name && l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
+			isDue := r.IsDue(l.Name) || (e.Kind != Dir && r.IsDue(e.Name)) || isMissedDeletion
 			isProtected := r.Ignores(l.Name, l.Kind == Dir) || e.Kind == Unknown || !isDue
 			if isProtected && l.Kind != Gone && r.disk.entries[l.Name] != l {
 				return fmt.Errorf("%q has changed", l.Name)

@@ -67,7 +67,7 @@ type Policy struct {
 
 	// Ignores reports whether a name is excluded, or is not the sender's to publish. Nothing happens to it.
 	Ignores func(name string, isDir bool) bool
-	// IsDue reports whether a name may be changed. Other differences are only reported.
+	// IsDue reports whether a name may be changed. Other differences are only reported, except missed deletions.
 	IsDue func(name string) bool
 	// ModeOf returns the permission bits that an existing entry should have.
 	ModeOf func(source *Entry, has *Local) fs.FileMode

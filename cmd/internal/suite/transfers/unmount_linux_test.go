@@ -35,6 +35,31 @@ func TestUnmountingTheSourceFailsAJob(t *testing.T) {
 	}
 }
 
+func TestTrackAppliesTheDeletionsOfADiskThatReturns(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	if err := exec.Command("unshare", "-rm", "mount", "-t", "tmpfs", "none", t.TempDir()).Run(); err != nil {
+		t.Skipf("cannot mount in a namespace: %v", err)
+	}
+	// A new file makes the source notice each change of the mounts.
+	const script = `await() { while read -r line; do case $line in *"$1"*) return; esac; done; exit 1; }
+		mkdir -p src/disk disk/sub && echo x >disk/sub/f && mount --bind disk src/disk && { "$@" & echo $! >pid; wait; } | {
+			await "DELIVERED disk/sub/f"; umount -l src/disk; echo a >src/a; await "DELIVERED a"; ls dst/disk/sub/f || exit
+			rm -r disk/sub; mount --bind disk src/disk; echo b >src/b; await "RETRACTED disk/sub/f"; kill "$(cat pid)"; cat
+		} && test ! -e dst/disk/sub`
+	for _, flag := range []string{"--archive", "--read-only", "--mirror"} {
+		t.Run(flag, func(t *testing.T) {
+			t.Parallel()
+			cmd := exec.Command("unshare", "-rm", "sh", "-c", script, "sh", check.Must(os.Executable()), "track", "src", "dst", "--for=1m", flag)
+			cmd.Dir = t.TempDir()
+			cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
+			if printed, err := cmd.CombinedOutput(); err != nil {
+				t.Errorf("the copy did not stay until its deletion was seen, or stayed after that: %v\n%s", err, printed)
+			}
+		})
+	}
+}
+
 func TestAMirrorMovesNoMountPointAside(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

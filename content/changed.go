@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 // rule returns the rule of ownership for this sender.
@@ -44,8 +45,16 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	}
 	if errors.Is(err, fileguard.ErrChanged) {
 		err = fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", err)
+		if b.reportsModified() { // Retries would only delay the end of the run.
+			err = errtext.New(err.Error(), err, verdict.ErrFinal)
+		}
 	}
 	return present, err
+}
+
+// reportsModified reports whether a modified copy fails the sender's run. A command's own results cover its files.
+func (b *inbox) reportsModified() bool {
+	return b.rights.claim().IsSingleRun && !b.rights.c.gate.hasCommand()
 }
 
 // isFree reports whether there is neither an entry nor a receipt of the sender.

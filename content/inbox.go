@@ -60,8 +60,7 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 // set, or a single run must report it.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	_ = b.rights.identify(ctx) // Each change asks again, and reports the error.
-	// A command's own results cover its files.
-	hidesModified := b.rights.c.opt.Overwrite || (b.rights.claim().IsSingleRun && !b.rights.c.gate.hasCommand())
+	hidesModified := b.rights.c.opt.Overwrite || b.reportsModified()
 	arriving := b.rights.c.arriving() // first, so that a version that is stored meanwhile is in one of the lists
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {

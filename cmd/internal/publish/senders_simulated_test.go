@@ -98,7 +98,9 @@ func TestAModifiedCopyOfAnUnchangedFileFailsTheRun(t *testing.T) {
 		s.write("f", "sent")
 		u.run("ann", publish).wantExit(t, 0)
 		hosttest.WriteFile(t, filepath.Join(*nas.dir.Load(), "run/f"), "edited")
-		u.run("ann", publish).wantExit(t, 1, "changed here")
+		p := u.run("ann", publish)
+		p.wantExit(t, 1, "changed here")
+		check.Equal(t, "a retry in "+p.output.String(), strings.Count(p.output.String(), "SENT") > 1, false)
 		check.Equal(t, "the copy", nas.read("f"), "edited")
 	})
 }

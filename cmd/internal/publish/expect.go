@@ -46,11 +46,16 @@ func (p *Job) follow(out *transfer.Printer, st *content.Stats, now time.Time) (i
 	for _, r := range append(news, p.tracker.TakeNews()...) { // the last results may have arrived in between
 		p.printReport(out, &r)
 	}
+	p.noteAwaited(out, names, now)
+	return len(names) > 0 || !p.tracker.IsReady(), errors.Join(out.Flush(), p.tracker.Err())
+}
+
+// noteAwaited prints the receivers that the run is waiting for, if they have changed.
+func (p *Job) noteAwaited(out *transfer.Printer, names []string, now time.Time) {
 	if len(names) > 0 && !slices.Equal(names, p.awaited.names) && now.Sub(p.awaited.since) >= waitingInterval {
 		p.awaited = awaited{names, now}
 		printWaiting(out, names)
 	}
-	return len(names) > 0 || !p.tracker.IsReady(), errors.Join(out.Flush(), p.tracker.Err())
 }
 
 // advance lets the next devices take their turns, and prints new results. It is the part of follow that

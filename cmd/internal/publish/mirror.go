@@ -241,6 +241,10 @@ func (r *mirrorRun) startPeers(ctx context.Context) (isOver, areSelectedDone boo
 			r.work.Go(func() { r.feed(ctx, peer) })
 		}
 	}
+	if r.expectsDevices() && !r.Check {
+		r.noteAwaited(r.out, r.absentDevices(), time.Now())
+		_ = r.out.Flush() // The next one returns the error too.
+	}
 	isOver = r.wait == nil
 	for id, peer := range r.peers {
 		if !slices.Equal(groups[id], peer.groups) {

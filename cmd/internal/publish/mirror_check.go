@@ -104,7 +104,7 @@ func (r *mirrorRun) judgeChecks() (err error) {
 	r.warnOfUnreachable()
 	for _, name := range r.absentDevices() {
 		r.out.Object(jsonChecked{Type: "CHECKED", Name: name, Reason: "it is not here"})
-		lookup.Warn(r.Stderr, console.Escape(name)+" "+notHere)
+		lookup.Warn(r.Stderr, console.Escape(name)+" is not here: check that zyre receive is running there")
 	}
 	answered := r.peersWith(func(peer *mirrorPeer) bool { return peer.checkFailure() == "" })
 	if r.expectsDevices() {

@@ -92,7 +92,8 @@ func TestAMirrorFailsOnlyForAReceiverThatCounts(t *testing.T) {
 		s.start("full", "receive DIR --archive --max-file 10")
 		s.start("d", "publish SRC --mirror").wantExit(t, 1, "no room", "1 receiver did not get everything")
 		s.start("e", "publish SRC --mirror --expect nas").wantExit(t, 0, "warning: full")
-		s.start("f", "publish SRC --mirror --expect choosy,absent --wait 1s").wantExit(t, 1, "confirmed by 0 of 2", "absent: it is not here")
+		s.start("f", "publish SRC --mirror --expect choosy,absent --wait 1s").wantExit(t, 1, "confirmed by 0 of 2", "absent: is not here")
+		s.start("g", "publish SRC --mirror --expect absent --json").wantExit(t, 1, `{"type":"WAITING","devices":["absent"]}`)
 	})
 }
 

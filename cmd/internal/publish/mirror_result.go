@@ -82,8 +82,6 @@ func (r *mirrorRun) absentDevices() []string {
 	return r.tracker.DevicesWithout(r.peersWith(func(*mirrorPeer) bool { return true }))
 }
 
-const notHere = "is not here: check that zyre receive is running there"
-
 // verdicts returns a report for each selected device, and for each other receiver whose command has reported.
 func (r *mirrorRun) verdicts() (all []rollout.Report) {
 	for _, peer := range r.sortedPeers() {
@@ -92,7 +90,7 @@ func (r *mirrorRun) verdicts() (all []rollout.Report) {
 		}
 	}
 	for _, name := range r.absentDevices() {
-		all = append(all, rollout.Report{Type: rollout.Missing, Device: name, Label: console.Escape(name), Reason: "it " + notHere})
+		all = append(all, rollout.Report{Type: rollout.Missing, Device: name, Label: console.Escape(name), Reason: "is not here"})
 	}
 	order.SortStable(all, func(a, b rollout.Report) int { return strings.Compare(a.Device, b.Device) })
 	return all

@@ -170,3 +170,14 @@ func TestUnmarkedCopiesGiveWayBesideAnEdit(t *testing.T) {
 	l.receiver.Want(`"RETRACTED"`)
 	check.Equal(t, "the edit is reported", l.receiver.Stderr.Await("moved a file aside"), true)
 }
+
+func TestAnEditThatIsMovedAsideIsRetracted(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive", "--overwrite")
+	l.publish("--mirror --expect=lab", 0)
+	l.put(l.copy, "a=mine")
+	l.put(l.src, "a/")
+	l.publish("--mirror --expect=lab", 0, "0 deleted")
+	l.wantAside("a=mine")
+	l.receiver.Want(`"RETRACTED"`)
+}

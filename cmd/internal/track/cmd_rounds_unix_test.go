@@ -97,7 +97,7 @@ func TestASecondMemoryCardDeletesNothing(t *testing.T) {
 		check.NoError(t, os.Rename(card, card+".first"))
 		hosttest.WriteFiles(t, card, "DCIM/3")
 		for range 2 {
-			wantMirror(t, card, dst, flags, 0, "DCIM/1=DCIM/1 DCIM/2=DCIM/2 DCIM/3=DCIM/3", "keeping DCIM/1 and 1 more")
+			wantMirror(t, card, dst, flags, 0, "DCIM/1=DCIM/1 DCIM/2=DCIM/2 DCIM/3=DCIM/3", "keeping DCIM/1 and 1 more", "; also DCIM/2")
 		}
 
 		// Only a card with an ID is recognized again.

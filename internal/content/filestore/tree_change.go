@@ -194,7 +194,7 @@ func (t *Tree) move(name string, how tree.Action) error {
 	if how == tree.Rename {
 		s.log.Warn(fileguard.Renamed, "file", name, "to", to)
 	} else {
-		s.log.Warn("moved a file aside, because the mirror's source does not have it", "file", name, "to", s.pathOf(to))
+		s.log.Warn("moved a file aside, because the mirror's source lacks it or needs its name", "file", name, "to", s.pathOf(to))
 	}
 	var freed []fileguard.Receipt
 	for _, name := range names {

@@ -271,7 +271,8 @@ func (a *applier) noteRemoved(r tree.Removal) {
 		a.summary.Deleted++
 		a.mu.Unlock()
 	}
-	if wasInstalled := r.Kind == tree.Gone && r.Digest != (tree.Digest{}); isCopy || wasInstalled {
+	isEdit := r.Kind == tree.File && r.IsModified && r.Action == tree.SetAside
+	if wasInstalled := r.Kind == tree.Gone && r.Digest != (tree.Digest{}); isCopy || isEdit || wasInstalled {
 		a.Tree.Keeper.Notify(filemq.Event{Kind: filemq.Deleted, Entry: filemq.Entry{Path: a.Tree.Name(r.Name), Deleted: true}})
 	}
 }

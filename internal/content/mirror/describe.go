@@ -31,14 +31,14 @@ func (r *Round) describe(plan *tree.Plan) {
 	}
 	s, top := &r.summary, r.Top
 	s.Had = plan.Same
-	s.warn("keeping %s, which the source lacks, because the original disk is no longer mounted there", top, unmounted)
-	s.warn("keeping %s, which the source lacks, because it is not a copy", top, users)
+	s.warnOfKept("because the original disk is no longer mounted there", top, unmounted)
+	s.warnOfKept("because it is not a copy", top, users)
 	why := "the copy was modified"
 	if r.IsPlain {
 		why += ", or this source has no record of its deletion"
 	}
-	s.warn("keeping %s, which the source lacks, because "+why, top, kept)
-	s.warn("keeping %s, which the source lacks, until its content has been stored under its new name", top, needed)
+	s.warnOfKept("because "+why, top, kept)
+	s.warnOfKept("until its content has been stored under its new name", top, needed)
 	s.warn("%s stays private while it contains something that is not as in the source", top, plan.Closed)
 	if r.Tree.Policy.Exact && !r.policy.Exact {
 		s.Warnings = append(s.Warnings, "--exact has no effect, because this mirror has not created the directory: hand it over with --adopt")

@@ -73,3 +73,17 @@ func (s *Summary) warn(format, top string, names []string) {
 		s.Warnings = append(s.Warnings, fmt.Sprintf(format, verdict.AndMore(tree.Join(top, slices.Min(names)), len(names)-1)))
 	}
 }
+
+// maxKeptNames is how many files a warning about kept ones names.
+const maxKeptNames = 10
+
+// warnOfKept is warn for files that the source lacks. The further names come last, because the sender may truncate it.
+func (s *Summary) warnOfKept(why, top string, names []string) {
+	s.warn("keeping %s, which the source lacks, "+why, top, names)
+	slices.Sort(names)
+	separator := "; also "
+	for i := 1; i < min(len(names), maxKeptNames); i++ {
+		s.Warnings[len(s.Warnings)-1] += separator + tree.Join(top, names[i])
+		separator = ", "
+	}
+}

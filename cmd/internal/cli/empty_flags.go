@@ -31,9 +31,12 @@ func AllowEmpty(cmd *cobra.Command, flags ...string) {
 	}
 }
 
-// rejectEmptyFlags returns a UsageError if a flag has an empty value without a meaning.
+// rejectEmptyFlags returns a UsageError if a flag has an empty value without a meaning, or --name has none.
 func rejectEmptyFlags(cmd *cobra.Command, _ []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if value := f.Value.String(); f.Name == "name" && strings.HasPrefix(value, "-") { // It may have swallowed --check.
+			err = console.Usagef("-n and --name set the name of the node, which cannot be %q: pass a name, or omit the flag", value)
+		}
 		_, isAllowed := f.Annotations[emptyAnnotation]
 		overridesVariable := slices.ContainsFunc(f.Annotations[annotation], func(name string) bool { return os.Getenv(name) != "" })
 		if isAllowed || overridesVariable || slices.Contains(harmlessFlags, f.Name) || slices.Contains(admissionFlags, f.Name) {

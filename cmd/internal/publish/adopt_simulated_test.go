@@ -199,3 +199,15 @@ func TestAnAdoptionLeavesTheGroupItsWriteAccess(t *testing.T) {
 		hosttest.WantModes(t, s.inbox, map[string]string{"run": "drwxrwxr-x", "run/d": "dtrwxr-xr-x"})
 	})
 }
+
+func TestAnAdoptedDirectoryBecomesWritable(t *testing.T) {
+	playAdoption(t, func(t *testing.T, s *adoptionScene) {
+		for _, dir := range []string{s.source + "/d", s.copy("d")} {
+			hosttest.Chmod(t, dir, 0o555)
+			defer hosttest.Chmod(t, dir, 0o755)
+		}
+		s.restart("--adopt run")
+		s.mirror("ann", 0, true)
+		hosttest.WantModes(t, s.inbox, map[string]string{"run/d": "drwxr-xr-x"})
+	})
+}

@@ -46,7 +46,7 @@ func TestCheckListsWhatDiffersAndChangesNothing(t *testing.T) {
   to delete      run/kept/f
   to delete      run/old/
   to delete      run/old/f
-  extra          run/ has at least 1 that did not come from this sender
+  extra          run/ has at least 1 of the user's or another sender's entries
 `, "keeping run/f4, which the source lacks", "differs from the source at nas")
 		p.wantText(t, "private", false)
 		check.Equal(t, "the copies", nas.read("f1")+nas.read("old/f"), "1x")

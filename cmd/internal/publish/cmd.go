@@ -44,9 +44,8 @@ needs --force.
 lists what differs. It exits with 0 only if nothing does.
 
 A receiver refuses to replace another sender's file, unless it has --overwrite
-or an install command, or that sender has left the roster. A mirror
-refuses to delete most of a copy that came from another directory or machine.
---force overrides both, but gives no right that a secure mesh denies.
+or an install command, or that sender has left the roster. --force overrides
+that, but gives no right that a secure mesh denies.
 
 The main reasons for exit code 1 are:
 

@@ -58,7 +58,7 @@ func (r *mirrorRun) printCheck(peer *mirrorPeer) {
 			d.File = "@" + d.Group + "/" + d.File
 		}
 		if d.Count > 0 {
-			d.File = fmt.Sprintf("%s has at least %d that did not come from this sender", d.File, d.Count)
+			d.File = fmt.Sprintf("%s has at least %d of the user's or another sender's entries", d.File, d.Count)
 		}
 		out.Linef("  %-14s %s", console.Escape(strings.ReplaceAll(d.Kind, "-", " ")), console.Escape(d.File))
 	}

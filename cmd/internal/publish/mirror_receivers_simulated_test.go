@@ -151,6 +151,23 @@ func TestAMirrorResumesSoonAfterItsSenderRestarts(t *testing.T) {
 	}
 }
 
+func TestAMirrorDropsThePartialFilesThatItsSourceLacks(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.useSource("a")
+		s.write("film", randomText(1, 2_000_000))
+		nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --mirror")
+		s.lan.SetLink(p.Host, nas.Host, slowLink)
+		time.Sleep(30 * time.Second)
+		p.Stop()
+		p.exit(t)
+		partials := func() int { return len(check.Must(filepath.Glob(nas.path("../.filemq/part/*.data")))) }
+		check.Equal(t, "the partial files after the interruption", partials(), 1)
+		s.remove("film")
+		s.start("again", "publish SRC --mirror").wantExit(t, 0)
+		check.Equal(t, "the partial files", partials(), 0)
+	})
+}
+
 // startMock runs a receiver that answers each request for a round with the error of answer or, without one, with success.
 func (s *publishScene) startMock(answer func() error) {
 	s.lan.Host("mock", func(ctx context.Context, _ string) error {
@@ -313,4 +330,42 @@ func TestEitherEndOfAMirrorMayBeALeaf(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestARemovedCopyIsCreatedAnew(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.useSource("a", "b")
+		nas := s.start("nas", "receive DIR --archive --exact")
+		s.start("first", "publish SRC --mirror").wantExit(t, 0)
+		check.NoError(t, os.RemoveAll(nas.path("")))
+		s.start("second", "publish SRC --mirror").wantExit(t, 0)
+		hosttest.WriteFile(t, nas.path("mine"), "mine")
+		s.start("standing", "publish SRC --mirror --stay")
+		time.Sleep(time.Minute)
+		nas.wantTree(t, "a=x b=x")
+
+		check.NoError(t, os.RemoveAll(nas.path("")))
+		s.write("c", "x")
+		time.Sleep(time.Minute)
+		nas.wantTree(t, "a=x b=x c=x")
+	})
+}
+
+func TestTheDryRunFlagOfRsyncStartsNoRun(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.useSource("a")
+		s.start("nas", "receive DIR --archive")
+		s.start("dry", "publish SRC --mirror -n --check").wantExit(t, 2, "name of the node")
+	})
+}
+
+func TestACheckCachesNoListing(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.useSource("a", "b")
+		nas := s.start("nas", "receive DIR --archive")
+		s.start("first", "publish SRC --mirror").wantExit(t, 0)
+		check.NoError(t, os.RemoveAll(nas.path("../.filemq/listings")))
+		s.start("check", "publish SRC --mirror --check").wantExit(t, 0)
+		check.Equal(t, "the cache", hosttest.Mode(nas.path("../.filemq/listings")), hosttest.Gone)
+	})
 }

@@ -165,7 +165,7 @@ func (r *trackRun) checkCopied() error {
 		return nil
 	}
 	slices.Sort(names)
-	return fmt.Errorf("could not copy %s to %s: %s; see the FAILED lines and warnings for the reasons, and run the command again to resume",
+	return fmt.Errorf("could not copy %s to %s: %s; see the FAILED lines and warnings for the reasons, correct them, and run the command again",
 		console.Count(len(names), "file"), r.Dest, console.Escape(transfer.ShortList(names)))
 }
 

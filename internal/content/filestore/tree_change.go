@@ -30,7 +30,7 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 	for _, l := range taken {
 		name := t.Name(l.Name)
 		if l.Kind == tree.Dir && name != "." {
-			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true))
+			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true), t.makeWritable(l))
 		} else if l.Kind == tree.File {
 			r := t.Keeper.Receipt(name)
 			r.SHA256 = filemq.SHA256(l.Digest).String()
@@ -50,6 +50,17 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 		return err
 	}
 	return t.Receipts.Put(receipts...)
+}
+
+// makeWritable gives the owner all permissions for a directory, as in any copy.
+func (t *Tree) makeWritable(l *tree.Local) error {
+	name := t.Name(l.Name)
+	info, err := t.Store.files.lstat(name)
+	if err == nil && info.IsDir() && l.Mode&ownerDirBits != ownerDirBits {
+		t.Store.warnOfChmod(name, disk.ChmodIn(t.Store.files.root, name, info.Mode()|ownerDirBits))
+		l.Mode |= ownerDirBits
+	}
+	return err
 }
 
 // Touch gives a file that has the right content its modes, its time and, if it is or becomes the sender's, its receipt.

@@ -47,8 +47,8 @@ func (r *Round) describe(plan *tree.Plan) {
 		s.warn("%s was changed in the copy, and stays so until it changes at the source, or either end restarts", top, plan.Drifted)
 	}
 	if r.due == nil && r.Previous == nil {
-		s.warn("--mirror will not update or delete %s, which is identical to its source but is not this sender's copy: "+
-			"to take it over, restart that receiver with --adopt (if it has that flag already, run it once without it first)", top, plan.Unowned)
+		s.warn("--mirror will not update or delete %s: the content is right, but did not come from this sender. "+
+			"To hand the directory over, restart that receiver with --adopt (if it has that flag already, run it once without it first)", top, plan.Unowned)
 	}
 }
 
@@ -96,6 +96,8 @@ func (r *Round) whyBlocked(pair tree.Pair) error {
 		return errtext.New("another sender has delivered the file of that name: choose another name with --as, or replace it with zyre publish --force", fileguard.ErrForeign)
 	case isFile && l.Owner != tree.User && !r.policy.Overwrite:
 		return fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", fileguard.ErrChanged)
+	case isFile && !r.Tree.IsSenders:
+		return errors.New("a different file of the receiver's user is in the way: move it elsewhere, or restart that receiver with --adopt and --exact, which moves it aside")
 	case r.policy.InTheWay == tree.Keep && r.Tree.IsSenders:
 		return errors.New("files that the mirror cannot delete are in the way: move them elsewhere, or use zyre receive --overwrite, which moves your own files aside")
 	}

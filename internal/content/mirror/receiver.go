@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -114,7 +115,8 @@ func (r *Receiver) serve(ctx context.Context, call *service.Request) ([]byte, er
 	summary, err := r.perform(ctx, call, req, ids)
 	switch {
 	case err == nil:
-		return json.Marshal(Report{Summary: summary})
+		part, err := json.Marshal(Report{Summary: summary})
+		return nil, cmp.Or(err, call.Send(ctx, part)) // A large result would arrive in several parts.
 	case errors.Is(err, filemq.ErrDeclined):
 		return nil, service.Fail(codeDeclined, err.Error())
 	case errors.Is(err, errUnreachable), errors.Is(err, context.Canceled), errors.Is(err, filestore.ErrMoved), errors.Is(err, fs.ErrClosed), errors.Is(err, zyre.ErrClosed):

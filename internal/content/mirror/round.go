@@ -85,15 +85,17 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 		return &r.summary, nil
 	}
 	if !r.IsCheck {
-		r.Tree.Keeper.Abandon(ctx, func(name string, digest filemq.SHA256) bool {
-			name, isInTree := tree.Below(r.Tree.Top, name)
-			e := r.Listing.Get(name)
-			return !isInTree || (e != nil && e.Digest == digest)
-		})
+		r.Tree.Keeper.Abandon(ctx, r.isWanted)
 	}
 	local, err := r.Tree.Examine(ctx, r.Listing, tops, &r.policy, trust)
 	if err != nil {
 		return nil, err
+	}
+	if len(r.changed) > 0 && (len(local) == 0 || local[0].Name != "") { // The whole copy is gone.
+		*s = Session{}
+		r.due = nil
+		r.changed = nil
+		return r.Run(ctx, s)
 	}
 	var plan *tree.Plan
 	if r.due != nil {
@@ -110,6 +112,13 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 		return &r.summary, nil
 	}
 	return &r.summary, r.apply(ctx, s, plan, source)
+}
+
+// isWanted reports whether the round has no reason to end a download. name is that in the store.
+func (r *Round) isWanted(name string, digest filemq.SHA256) bool {
+	name, isInTree := tree.Below(r.Tree.Top, name)
+	e := r.Listing.Get(name)
+	return !isInTree || (e != nil && e.Digest == digest)
 }
 
 func (r *Round) findRivals() (rivals []tree.Feeder, worst tree.Rivalry, err error) {
@@ -202,7 +211,8 @@ func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Fee
 		}
 		// It is new, or 0.10.0 has created it.
 		hasMarks := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Mark == tree.Marked })
-		r.feeder.IsOwner = len(local) <= 1 || (hasMarks && local[0].Owner == tree.Own)
+		hasEntries := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Name != "" && l.Kind != tree.Gone })
+		r.feeder.IsOwner = !hasEntries || (hasMarks && local[0].Owner == tree.Own)
 	}
 	adopts := t.Adopt != nil
 	takesOver := rivalry != tree.NoRival && r.Force && (r.policy.MayHandOver || rivalry == tree.OtherSource)

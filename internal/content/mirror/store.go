@@ -47,6 +47,7 @@ func (a *applier) store(ctx context.Context) error {
 		a.Report(Report{Needs: needs})
 	}
 	defer a.keepReporting()()
+	a.dropPartials(ctx)
 	todo := a.reuse(ctx, a.plan.Put, false)
 	for _, r := range a.plan.Clear {
 		a.pin(r.Name)
@@ -61,6 +62,17 @@ func (a *applier) store(ctx context.Context) error {
 	slices.SortFunc(todo, byName)
 	a.makeRoom(ctx, todo)
 	return a.fetch(ctx, a.reuse(ctx, todo, true))
+}
+
+// dropPartials removes what interrupted runs have written of files that the source no longer has.
+func (a *applier) dropPartials(ctx context.Context) {
+	partials, _ := a.Tree.Store.Partials(ctx) // It fails only after Close.
+	for _, p := range partials {
+		name, isInTree := tree.Below(a.Tree.Top, p.Entry.Path)
+		if isInTree && a.feeder.IsOwner && a.Listing.Get(name) == nil && !a.policy.Ignores(name, false) {
+			a.Tree.Store.DropPart(p.Entry.Path)
+		}
+	}
 }
 
 // makeRoom deletes files early, for the puts that need their room or their names: those that the source lacks, and
@@ -179,6 +191,15 @@ func (a *applier) copy(ctx context.Context, put tree.Put) (isUsable bool) {
 	if release(); err == nil {
 		err = commit()
 	}
+	r, isSpent := a.spent[put.From]
+	// If a large file does not fit twice, it is fetched again, before another can take its room.
+	if isSpent && file == nil && put.Size >= minPieces && errors.Is(err, filemq.ErrFull) && a.readers[put.From] == 1 {
+		a.readers[put.From] = 0
+		a.removeOne(ctx, r)
+		put.From = ""
+		a.end(put.Entry, a.fetch(ctx, []tree.Put{put}))
+		return true
+	}
 	isUsable = !errors.Is(err, filemq.ErrContent) && !errors.Is(err, filemq.ErrChanged)
 	if isUsable {
 		a.finish(put, put.Size, err)
@@ -194,7 +215,7 @@ func (a *applier) copy(ctx context.Context, put tree.Put) (isUsable bool) {
 		_ = file.Close() // It was only read.
 	}
 	a.mu.Unlock()
-	if r, isSpent := a.spent[put.From]; isSpent && isFree && isUsable {
+	if isSpent && isFree && isUsable {
 		a.removeOne(ctx, r)
 	}
 	return isUsable

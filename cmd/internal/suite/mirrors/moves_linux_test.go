@@ -187,3 +187,20 @@ func (m *moves) roomFor(dest tree) int {
 	}
 	return max(0, growth) + 2*largest + bookkeeping
 }
+
+func TestARenamedFileMayBeLargerThanTheFreeSpace(t *testing.T) {
+	for _, isTrack := range []bool{true, false} {
+		m := &moves{world: newWorld(t, 1, func(*rand.Rand) settings { return settings{isTrack: isTrack, preserve: true, archive: true} })}
+		m.mountDisk()
+		m.put(anchor, m.newFile(m.sourceRand))
+		m.put("old", node{m.newLabel() + strings.Repeat("x", 20<<20), 0o644})
+		m.complete()
+		check.NoError(m.t, os.Rename(filepath.Join(m.sourceDir, "old"), filepath.Join(m.sourceDir, "new")))
+		m.source["new"] = m.source["old"]
+		delete(m.source, "old")
+		sender := m.startMirror()
+		m.await(sender, nil)
+		check.Equal(m.t, "the exit code", sender.exitCode, 0)
+		m.reject("after the rename", m.differences())
+	}
+}

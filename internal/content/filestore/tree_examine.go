@@ -147,7 +147,10 @@ func (x *examination) spelling(listed string) string {
 	}
 	full := x.Name(listed)
 	if other := x.forms[norm.NFC.String(listed)]; other != "" && other != listed && x.Store.files.finder.IsSameEntry(x.Name(other), full) {
-		x.Store.claimFile(x.Name(other)) // It has no effect if another spelling is claimed.
+		x.Store.claimFile(x.Name(other))           // It has no effect if another spelling is claimed.
+		if !x.Store.index.formOf(full).isClaimed { // Only files make claims, so an empty directory may have none.
+			return other
+		}
 	}
 	name, _ := tree.Below(x.Top, x.Store.claimedName(full))
 	return name

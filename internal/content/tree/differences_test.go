@@ -1,6 +1,9 @@
 package tree
 
-import "testing"
+import (
+	"io/fs"
+	"testing"
+)
 
 func TestKindsOfDifferences(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -20,5 +23,17 @@ func TestKindsOfDifferences(t *testing.T) {
 		if got := (Pair{&c.source, c.copy}).kind(); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestAnAuditDoesNotNameTheUsersFiles(t *testing.T) {
+	source := Listing{dir("")}
+	local := append(copyOf(source), Local{Entry: file("diary", 2), Owner: User})
+	plan := NewPlan(source, local, &Policy{
+		Exact: true, IsDue: func(string) bool { return false }, Ignores: func(string, bool) bool { return false },
+		ModeOf: func(_ *Entry, l *Local) fs.FileMode { return l.Mode },
+	})
+	if len(plan.Drifted) > 0 || len(plan.Delete) > 0 || len(plan.Extra) != 1 {
+		t.Errorf("got %+v", plan)
 	}
 }

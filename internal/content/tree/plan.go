@@ -186,7 +186,7 @@ func (p *planner) removes(l *Local) bool {
 	// What the mirror has delivered is no hotfix. It may have left the source while its directory could not be seen.
 	isDelivered := l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
 	switch {
-	case action == Keep:
+	case action == Keep || (l.Owner != Own && !p.IsDue(l.Name)): // The sender learns the names in Drifted.
 		p.Extra = append(p.Extra, l)
 	case !p.IsDue(l.Name) && !isDelivered:
 		p.Drifted = append(p.Drifted, l.Name)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -17,7 +18,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 

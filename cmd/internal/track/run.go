@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
 	"github.com/zyremesh/go-zyre/internal/content/mounts"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
+	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 )
 
 // Exclusions are the patterns of --exclude. They implement pflag.Value.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/content/mirror"
+	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )

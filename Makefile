@@ -87,7 +87,7 @@ bench-updates: ## compare compression and delta updates with rsync at 20 Mbit/s;
 bench-small-files: ## compare zyre publish with rsync for many small files on a disk, and count its system calls; needs rsync
 	interop/bench-small-files.sh
 
-bench-mirror: ## compare the CPU time of --mirror with that of rsync for an unchanged tree; needs Linux, rsync and GNU time
+bench-mirror: ## compare the CPU time of --mirror with that of rsync; needs Linux, rsync and GNU time
 	interop/bench-mirror.sh
 
 bench-large-update: ## compare the CPU time of updating a large file with that of rsync; needs Linux, rsync and GNU time

@@ -55,7 +55,7 @@ revoke peers without restarting them.`,
 func newKeyringAllow() *cobra.Command {
 	return &cobra.Command{
 		Use: "allow KEYRING KEY|CERTIFICATE [NAME]", Short: "Allow a key",
-		Args: cli.Paths(2, 3, "KEYRING, a key or a certificate, and an optional NAME"),
+		Args: cobra.MatchAll(cli.Wants(2, 3, "KEYRING, a key or a certificate, and an optional NAME"), firstIsPath),
 		Long: `Add a public key to a keyring. Pass the 40-character key or a certificate file.
 If the keyring does not exist, it is created as a file. A key that is already
 listed is left unchanged.`,
@@ -82,7 +82,7 @@ listed is left unchanged.`,
 func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
-		Args: cli.Paths(2, 2, "KEYRING and a key, a certificate or a name"),
+		Args: cobra.MatchAll(cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"), firstIsPath),
 		Long: `Remove a public key, or all keys with a given name, from a keyring. If the
 argument is both a name and the path of a certificate file, the key in that
 certificate is removed too.
@@ -110,6 +110,9 @@ peer if the peer knows that passphrase.`,
 		},
 	}
 }
+
+// firstIsPath applies cli.Paths only to the first argument, because the others may be names.
+func firstIsPath(cmd *cobra.Command, args []string) error { return cli.Paths(1, 1, "")(cmd, args[:1]) }
 
 // keyOf parses text as a key, or else loads it as a certificate file.
 func keyOf(text string) (curve.Listed, error) {

@@ -69,6 +69,7 @@ var notStored = map[string]string{
 	".filemq/flushed":         "it is only compared with a digest, and any other content causes a flush",
 	"~/.cache/zyre/digests-1": "it is a cache, which the tests of package mirror damage and the mirror model removes",
 	".filemq/source":          "nothing reads it",
+	".filemq/aside":           "nothing reads it",
 	"NAME.error":              "only a message reads it",
 	"NAME.new":                "nothing reads it, and the next replacement removes it",
 	".zyre-incomplete/":       "a run never reads what an earlier one has left there",

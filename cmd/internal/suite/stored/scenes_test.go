@@ -234,7 +234,7 @@ func mirrorSource(s *session) {
 var partScene = &scene{
 	write: func(s *session) {
 		s.run("mkdir -p d/.filemq/part && chmod 700 d/.filemq && printf '0123456789%.0s' $(seq 10) >digits")
-		check.NoError(s.t, os.CopyFS(s.path("d/.filemq/part"), os.DirFS("../../../../filemq/dirstore/testdata/v1.part")))
+		check.NoError(s.t, os.CopyFS(s.path("d/.filemq/part"), os.DirFS("../../../../internal/content/filestore/testdata/v1.part")))
 	},
 	use: func(s *session) {
 		s.start("receive d --name lamp --json")

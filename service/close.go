@@ -49,10 +49,12 @@ type lifecycle struct {
 
 	phase     phase
 	ownership ownership
-	draining  []*Service   // closed services that still have calls
-	leftAt    time.Time    // when this node last left a group that callers use
-	aborted   bool         // a call was aborted because the context of Close ended
-	changed   clock.Signal // broadcast when a condition of waitUntil may have changed
+	draining  []*Service // closed services that still have calls
+	leftAt    time.Time  // when this node last left a group that callers use
+	// hasServedApplication means that a node that is still connecting may have a call for the application. Layers repeat theirs.
+	hasServedApplication bool
+	aborted              bool         // a call was aborted because the context of Close ended
+	changed              clock.Signal // broadcast when a condition of waitUntil may have changed
 
 	shutdown
 }
@@ -248,10 +250,11 @@ func (m *Mesh) linger() {
 	m.mu.Lock()
 	left := m.leftAt
 	isStopping := m.isStopping
+	awaitsNewcomers := m.hasServedApplication
 	m.mu.Unlock()
 	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
 	defer cancel()
-	for ctx.Err() == nil && slices.ContainsFunc(hooks.Of(m.node).Discovery(false).Pending, isConnecting) {
+	for awaitsNewcomers && ctx.Err() == nil && slices.ContainsFunc(hooks.Of(m.node).Discovery(false).Pending, isConnecting) {
 		_ = clock.Sleep(ctx, minLinger)
 	}
 	trips := minLinger + lingerRoundTrips*hooks.Of(m.node).LongestRTT()

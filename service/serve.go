@@ -180,6 +180,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		return nil, fmt.Errorf("service %q is already offered by this node", name)
 	}
 	g.own = append(g.own, s)
+	m.hasServedApplication = m.hasServedApplication || s.isApplication()
 	// The service is a layer of its own, so that it closes before what its handler uses.
 	isPassive := strings.HasPrefix(name, naming.MapService) || strings.HasPrefix(name, naming.LeaseService)
 	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.shutDown, IsEndpoint: s.isApplication(), IsPassive: isPassive}

@@ -27,7 +27,7 @@ func (b *inbox) rule() fileguard.Rule {
 // terms returns the terms on which the store changes a name for this sender.
 func (b *inbox) terms(name string) fileguard.Terms {
 	return fileguard.Terms{
-		Owner: b.rights.c.treeOwnerOf(b.sender), Receipts: b.senders.Receipts, BeforeRename: b.beforeRename,
+		Owner: b.rights.c.treeOwnerOf(b.sender), Receipts: b.senders.Receipts, BeforeRename: b.beforeRename, MarkOf: b.mirror.Mark,
 		Permit:      func() error { return b.rights.check(name) },
 		MayBeSecret: b.owns, // The sender can open its copies again.
 	}

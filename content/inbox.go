@@ -262,11 +262,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	}
 	terms := b.terms(is.Path)
 	terms.Permit = p.permission(&is)
-	receipt := b.receiptFor(is.Path)
-	if b.mirror != nil {
-		receipt.Mirror = b.mirror.Mark(is.Path)
-	}
-	got, err := terms.Commit(ctx, p.Partial, is, receipt, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := terms.Commit(ctx, p.Partial, is, b.receiptFor(is.Path), func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
 		}

@@ -98,6 +98,7 @@ func (k *keeper) newTree(name string, claim *filestore.Claim) (*filestore.Tree, 
 	if !k.senders.secure {
 		t.Sender = k.rights.claim().Origin
 		t.Tag = tree.Tag(claim.Host)
+		t.Policy.SharesDirs = true
 		adopter = "host " + t.Tag
 	}
 	if c.opt.Overwrite && k.ask == nil {

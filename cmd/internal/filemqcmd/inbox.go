@@ -52,7 +52,7 @@ func (in *clientInbox) Delete(ctx context.Context, name string, at time.Time) er
 
 // Create implements filemq.Store.
 func (in *clientInbox) Create(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
-	return in.CreateCopy(want, "")
+	return in.CreateCopy(want, nil)
 }
 
 // PreservesModes reports that the inbox uses modes only to keep private files private.

@@ -53,6 +53,9 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	}
 	defer a.unpin()
 	a.noteUnplanned(source)
+	for _, e := range plan.Mark {
+		a.end(e, r.Tree.MarkDir(e.Name))
+	}
 	for i := range plan.Restrict {
 		a.end(&plan.Restrict[i], r.Tree.SetDir(&plan.Restrict[i], false))
 	}

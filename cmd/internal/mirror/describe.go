@@ -20,9 +20,9 @@ func (r *Round) describe(plan *tree.Plan) {
 	}
 	for _, l := range plan.Extra {
 		switch {
-		case l.Kind == tree.Dir:
 		case l.IsStranded():
 			unmounted = append(unmounted, l.Name)
+		case l.Kind == tree.Dir:
 		case l.Owner == tree.Own:
 			kept = append(kept, l.Name)
 		case r.Previous != nil && r.Previous(l.Name):

@@ -210,7 +210,7 @@ func (r *Round) admit(ctx context.Context, local []tree.Local, rivals []tree.Fee
 			rivalry = max(rivalry, tree.OtherSource)
 		}
 		// It is new, or 0.10.0 has created it.
-		hasMarks := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Mark == tree.Marked })
+		hasMarks := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Kind == tree.File && l.Mark == tree.Marked })
 		hasEntries := slices.ContainsFunc(local, func(l tree.Local) bool { return l.Name != "" && l.Kind != tree.Gone })
 		r.feeder.IsOwner = !hasEntries || (hasMarks && local[0].Owner == tree.Own)
 	}

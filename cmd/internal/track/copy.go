@@ -77,7 +77,7 @@ func (*trackedCopy) Abandon(context.Context, func(string, filemq.SHA256) bool) {
 func (*trackedCopy) Change(_ context.Context, _ string, change func() error) error { return change() }
 
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
-	return c.store.SetModes(ctx, e, fileguard.Terms{Receipts: c.store.Receipts})
+	return c.store.SetModes(ctx, e, fileguard.Terms{Receipts: c.store.Receipts, MarkOf: c.tree.Mark})
 }
 
 var eventKinds = map[filemq.EventKind]content.Kind{
@@ -93,10 +93,10 @@ func (c *trackedCopy) Notify(ev filemq.Event) {
 }
 
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	p, err := c.store.CreateCopy(want, c.tree.Mark(want.Path))
+	p, err := c.store.CreateCopy(want, c.tree.Mark)
 	if errors.Is(err, fs.ErrExist) && c.isLink(want.Path) && !c.tree.Policy.HasTimes { // Without --archive, the store replaces no link.
 		if err = c.tree.Remove(ctx, tree.Removal{Local: &tree.Local{Name: want.Path}, Action: tree.Delete}); err == nil {
-			p, err = c.store.CreateCopy(want, c.tree.Mark(want.Path))
+			p, err = c.store.CreateCopy(want, c.tree.Mark)
 		}
 	}
 	return p, err

@@ -33,6 +33,8 @@ const AnyOwner = "any"
 type Terms struct {
 	// Owner is for whom directories are created, or "" for AnyOwner. Only their owner can make them more accessible.
 	Owner string
+	// MarkOf returns the mark that a mirror leaves on a file or directory that it creates.
+	MarkOf func(name string) string
 	// Guard is called before a file is committed or deleted.
 	Guard Guard
 	// Receipts are those to which Guard writes. The store flushes them before the file gets its name, so that a power
@@ -49,6 +51,14 @@ type Terms struct {
 
 // DirOwner returns Owner, or its default.
 func (t *Terms) DirOwner() string { return cmp.Or(t.Owner, AnyOwner) }
+
+// Mark calls MarkOf, if that is set.
+func (t *Terms) Mark(name string) string {
+	if t.MarkOf == nil {
+		return ""
+	}
+	return t.MarkOf(name)
+}
 
 // CheckPermission calls Permit, if that is set.
 func (t *Terms) CheckPermission() error {
@@ -105,8 +115,8 @@ type Partial interface {
 	CommitWith(ctx context.Context, is engine.Entry, terms Terms) (engine.Entry, error)
 }
 
-// Commit commits a file that has arrived from a sender, and adds a receipt to t.Receipts with the Sender, Origin and
-// Mirror of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
+// Commit commits a file that has arrived from a sender, and adds a receipt to t.Receipts with the Sender and Origin
+// of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
 func (t Terms) Commit(ctx context.Context, p Partial, is engine.Entry, from Receipt,
 	check func(next engine.SHA256, isFree bool) (present engine.SHA256, err error),
 ) (engine.Entry, error) {
@@ -117,7 +127,7 @@ func (t Terms) Commit(ctx context.Context, p Partial, is engine.Entry, from Rece
 		if err != nil {
 			return err
 		}
-		c = &commit{during: Receipt{Name: is.Path, Sender: from.Sender, Origin: from.Origin, SHA256: next.String(), Mirror: from.Mirror}}
+		c = &commit{during: Receipt{Name: is.Path, Sender: from.Sender, Origin: from.Origin, SHA256: next.String(), Mirror: t.Mark(is.Path)}}
 		if !present.IsZero() {
 			c.during.Before = present.String()
 		}

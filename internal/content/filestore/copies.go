@@ -57,20 +57,20 @@ func (c *Copies) Close() error { return errors.Join(c.Store.Close(), c.Receipts.
 // Rule returns the rule for the source.
 func (c *Copies) Rule() fileguard.Rule { return fileguard.Rule{Receipts: c.Receipts, Store: c.Store} }
 
-// CreateCopy is like Create, but the file gets a receipt with the mark. Commit renames a file that the user has created
-// or modified, unless that has the same content.
-func (c *Copies) CreateCopy(want filemq.Entry, mark string) (filemq.Partial, error) {
+// CreateCopy is like Create, but the file gets a receipt. Commit renames a file that the user has created or modified,
+// unless that has the same content. markOf is fileguard.Terms.MarkOf, and may be nil.
+func (c *Copies) CreateCopy(want filemq.Entry, markOf func(string) string) (filemq.Partial, error) {
 	p, err := c.CreateWith(want, fileguard.Terms{BeforeRename: c.Receipts.Follow})
 	if err != nil {
 		return nil, err
 	}
-	return copyPartial{p, c, mark}, nil
+	return copyPartial{p, c, markOf}, nil
 }
 
 type copyPartial struct {
 	Partial
-	to   *Copies
-	mark string
+	to     *Copies
+	markOf func(string) string
 }
 
 // Commit implements filemq.Partial.
@@ -84,7 +84,7 @@ func (p copyPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry,
 		}
 		return p.to.Rule().MakeRoom(ctx, is.Path, next, p.to.cfg.Logger)
 	}
-	got, err := fileguard.Terms{Receipts: p.to.Receipts}.Commit(ctx, p.Partial, is, fileguard.Receipt{Mirror: p.mark}, check)
+	got, err := fileguard.Terms{Receipts: p.to.Receipts, MarkOf: p.markOf}.Commit(ctx, p.Partial, is, fileguard.Receipt{}, check)
 	if errors.Is(err, fileguard.ErrIdentical) {
 		p.to.DropPart(is.Path)
 		return is, nil

@@ -14,7 +14,7 @@ type ownedDir struct {
 	Tree string `json:"tree,omitempty"`
 	// ID distinguishes that directory from a later one with its name. It is empty while it is being created.
 	ID string `json:"id,omitempty"`
-	// Mirror is a mark that only releases up to 0.10.0 have written and read.
+	// Mirror is the Tree.Mark of the last mirror that has had the directory in its source.
 	Mirror string `json:"mirror,omitempty"`
 	// IsAdopted means that a top directory was handed over, and IsGroupWritable that a group then shared a directory of
 	// its tree. The umask does not limit the group's permissions in such a tree.

@@ -104,7 +104,7 @@ func (s *Store) recordDir(terms *fileguard.Terms, dir string, isEmpty bool) erro
 		return nil
 	}
 	s.forgetDir(dir)
-	r := ownedDir{Name: dir, Sender: terms.DirOwner()}
+	r := ownedDir{Name: dir, Sender: terms.DirOwner(), Mirror: terms.Mark(dir)}
 	if s.mayBeTop(dir) {
 		r.Tree = r.Sender
 	}

@@ -79,7 +79,7 @@ type Tree struct {
 	Top      string      // its name in the store; "" for the whole store
 	Sender   string      // see tree.Feeder
 	DirOwner string      // see fileguard.Terms.Owner; not empty
-	Tag      string      // begins the marks in the receipts
+	Tag      string      // begins the marks of its files and directories
 	Disks    tree.Disks  // end them
 	Policy   tree.Policy // the receiver's part; without functions
 
@@ -101,8 +101,11 @@ type Tree struct {
 // Name returns the name of an entry in the store.
 func (t *Tree) Name(name string) string { return cmp.Or(tree.Join(t.Top, name), ".") }
 
-// Mark returns the mark for a name in the store.
+// Mark returns the mark for a name in the store, or "" if t is nil.
 func (t *Tree) Mark(name string) string {
+	if t == nil {
+		return ""
+	}
 	below, _ := tree.Below(t.Top, name)
 	return t.Tag + t.Disks.Of(below)
 }

@@ -30,7 +30,7 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 	for _, l := range taken {
 		name := t.Name(l.Name)
 		if l.Kind == tree.Dir && name != "." {
-			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true), t.makeWritable(l))
+			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true), t.MarkDir(l.Name), t.makeWritable(l))
 		} else if l.Kind == tree.File {
 			r := t.Keeper.Receipt(name)
 			r.SHA256 = filemq.SHA256(l.Digest).String()
@@ -85,6 +85,16 @@ func (t *Tree) Touch(ctx context.Context, e filemq.Entry, pair tree.Pair) error 
 		return err
 	}
 	return t.Keeper.SetModes(ctx, e)
+}
+
+// MarkDir records that the source has one of the sender's directories, and on which disk. Flush makes that durable.
+func (t *Tree) MarkDir(name string) error {
+	s, name := t.Store, t.Name(name)
+	s.names.Lock()
+	defer s.names.Unlock()
+	r := s.recordOf(name)
+	r.Mirror = t.Mark(name)
+	return wrap(name, s.ownedDirs.Queue(r))
 }
 
 // SetDir applies the permissions of e to an existing directory. Unless it opens, that can only take some away.

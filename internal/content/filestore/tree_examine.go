@@ -163,6 +163,7 @@ func (x *examination) describeDir(l *tree.Local, info fs.FileInfo) {
 	case owner == "" || (l.Name == "" && !x.IsSenders && x.Store.recordOf(full).Tree != ""): // The user may have replaced it.
 	case owner == x.DirOwner:
 		l.Owner = tree.Own
+		x.setMark(l, x.Store.recordOf(full).Mirror)
 	default:
 		l.Owner = tree.Other
 	}
@@ -212,18 +213,26 @@ func (x *examination) setDigest(l *tree.Local, digest filemq.SHA256) {
 	r := x.Receipts.Get(x.Name(l.Name))
 	l.IsModified = digest.IsZero() || !r.Covers(digest)
 	l.WasLink = l.IsModified && treeentry.IsLink(r.Digest())
-	if len(r.Mirror) >= tree.TagSize {
-		if on := r.Mirror[len(r.Mirror)-tree.TagSize:]; on != x.Disks.Of(l.Name) {
-			l.LostDisk = on
-		}
-	}
+	x.setMark(l, r.Mirror)
 	switch isSurplus := x.WasSeen != nil && x.source.Get(l.Name) == nil; {
 	case isSurplus && x.WasSeen(l.Name):
 		l.Mark = tree.Marked
 	case isSurplus && x.Tag == "":
-	case r.Mirror != "" && strings.HasPrefix(r.Mirror, x.Tag):
+		l.Mark = tree.Unmarked
+	}
+}
+
+// setMark interprets the Tree.Mark of an entry, which may be empty.
+func (x *examination) setMark(l *tree.Local, mark string) {
+	if len(mark) < tree.TagSize {
+		return
+	}
+	if on := mark[len(mark)-tree.TagSize:]; on != x.Disks.Of(l.Name) {
+		l.LostDisk = on
+	}
+	if strings.HasPrefix(mark, x.Tag) {
 		l.Mark = tree.Marked
-	case len(r.Mirror) == 2*tree.TagSize: // A longer one is from "zyre track" without --mirror.
+	} else if len(mark) == 2*tree.TagSize { // A longer one is from "zyre track" without --mirror.
 		l.Mark = tree.Foreign
 	}
 }

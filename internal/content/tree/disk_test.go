@@ -44,6 +44,10 @@ func (d *disk) below(dir string) []Local {
 }
 
 func (d *disk) apply(plan *Plan, source Listing, policy *Policy) error {
+	for _, e := range plan.Mark {
+		l := d.entries[e.Name]
+		d.entries[e.Name] = Local{Entry: l.Entry, Owner: l.Owner, Mark: Marked, IsPinned: l.IsPinned}
+	}
 	for _, e := range plan.Restrict {
 		l := d.entries[e.Name]
 		mode := policy.ModeOf(&e, &l)

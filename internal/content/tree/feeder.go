@@ -78,10 +78,11 @@ func RivalryIn(local []Local, policy *Policy) (worst Rivalry) {
 func (p *Plan) Loses() bool {
 	hasFile := func(r Removal) bool { return r.Kind == File || r.Action != Delete }
 	replaces := func(put Put) bool { return put.Old != nil && put.Old.Kind == File }
+	isStranded := func(l *Local) bool { return l.Kind != Dir && l.IsStranded() }
 	willReplace := func(pair Pair) bool { return pair.Old != nil && pair.Old.Kind != Gone }
 	return slices.ContainsFunc(p.Clear, hasFile) || slices.ContainsFunc(p.Delete, hasFile) ||
 		slices.ContainsFunc(p.Put, replaces) || slices.ContainsFunc(p.Waiting, willReplace) ||
-		len(p.Needed) > 0 || slices.ContainsFunc(p.Extra, (*Local).IsStranded)
+		len(p.Needed) > 0 || slices.ContainsFunc(p.Extra, isStranded)
 }
 
 // MayAdopt reports whether a source has the paths of at least half of the files in a directory. Hidden files count only
@@ -122,15 +123,18 @@ func HandOver(source Listing, local []Local, policy *Policy, rivalry Rivalry, ad
 		var isTaken bool
 		switch {
 		case policy.Ignores(l.Name, l.Kind == Dir):
-		case l.Kind == Dir:
-			isTaken = l.Owner != Own && (isAdopted || (l.Owner != User && policy.MayHandOver))
-		case l.IsCopy(): // Without a rival, a disk that is missing may return.
+		case l.Kind == Dir && l.Owner != Own:
+			isTaken = isAdopted || (l.Owner != User && policy.MayHandOver)
+		case l.Kind == Dir || l.IsCopy(): // Without a rival, a disk that is missing may return.
 			isTaken = l.Mark == Foreign || (l.Mark == Marked && l.IsStranded() && rivalry != NoRival)
 		default:
 			isTaken = isAdopted || (l.isMirrored() && (l.Owner != Other || (adopts && policy.MayHandOver)))
 		}
 		if isTaken {
 			*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned}
+			if l.Kind == Dir {
+				l.Mark = Marked
+			}
 			taken = append(taken, l)
 		}
 	}

@@ -102,7 +102,7 @@ func TestHandOver(t *testing.T) {
 			case isAdopted && !isIgnored && (now.Owner != Own || now.IsModified):
 				wrong = "was not adopted"
 			case !isTaken:
-			case isIgnored || now.Mark != Unmarked:
+			case isIgnored || (now.Kind != Dir && now.Mark != Unmarked):
 				wrong = "was taken, although it is ignored, or it could now be deleted"
 			case !isAdopted && (was.Owner == User || was.IsModified || (was.Kind != Dir && was.Mark == Unmarked)):
 				wrong = "was taken, although no mirror has made it"

@@ -29,6 +29,7 @@ type Pair struct {
 // A Plan says how a copy becomes equal to its source. The entries point into the arguments of NewPlan.
 type Plan struct {
 	// The changes, in the order in which they must be made.
+	Mark     []*Entry  // the sender's directories that lack the mark of this mirror, or of their disk
 	Restrict []Entry   // directories that lose permissions
 	Clear    []Removal // entries whose place the source needs, each directory after its entries
 	Put      []Put
@@ -58,7 +59,7 @@ func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 	p := &planner{
 		Plan: Plan{Dirs: map[string]*Entry{}, implied: map[string]*Entry{}}, Policy: policy, source: source,
 		content: map[Digest]string{}, inTheWay: map[string]Action{},
-		isNeeded: map[string]bool{}, stays: map[string]bool{}, isHeld: map[string]bool{}, isLost: map[string]bool{},
+		isNeeded: map[string]bool{}, stays: map[string]bool{}, isHeld: map[string]bool{}, isEmptied: map[string]bool{},
 	}
 	pairs, unmatched := match(source, local)
 	p.findContent(pairs, local)
@@ -69,21 +70,22 @@ func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 			p.addObstacle(l, above)
 		default:
 			surplus = append(surplus, l)
-			p.isLost[above.Name] = p.isLost[above.Name] || l.IsStranded()
 		}
 	}
 	for _, pair := range pairs {
 		p.addEntry(pair)
 	}
 	for _, l := range surplus {
-		if !p.removes(l) && l.Kind != Gone {
+		if p.removes(l) {
+			p.isEmptied[Parent(l.Name)] = true
+		} else if l.Kind != Gone {
 			p.stays[Parent(l.Name)] = true
 			p.hold(l.Name)
 		}
 	}
 	for _, pair := range slices.Backward(pairs) {
 		if pair.Kind == Dir && pair.isPresent() && !p.Ignores(pair.Name, true) {
-			p.addModes(pair)
+			p.addDir(pair)
 		}
 	}
 	return &p.Plan
@@ -92,13 +94,13 @@ func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 type planner struct {
 	Plan
 	*Policy
-	source   Listing
-	content  map[Digest]string // for each digest that the copy lacks under some name, a copy that has it, or ""
-	inTheWay map[string]Action // for a name of the source, what must happen to the obstacle there
-	isNeeded map[string]bool   // the copies whose content cannot reach its new name yet
-	stays    map[string]bool   // the directories of the copy that keep an entry
-	isHeld   map[string]bool   // those that keep something, at any depth, which is not as in the source
-	isLost   map[string]bool   // the directories of the source below which a disk is missing
+	source    Listing
+	content   map[Digest]string // for each digest that the copy lacks under some name, a copy that has it, or ""
+	inTheWay  map[string]Action // for a name of the source, what must happen to the obstacle there
+	isNeeded  map[string]bool   // the copies whose content cannot reach its new name yet
+	stays     map[string]bool   // the directories of the copy that keep an entry
+	isHeld    map[string]bool   // those that keep something, at any depth, which is not as in the source
+	isEmptied map[string]bool   // those that lose an entry
 }
 
 // isPresent reports whether the copy has the directory, or the content of the file.
@@ -177,11 +179,8 @@ func (p *planner) removes(l *Local) bool {
 		return false
 	case l.Kind == Gone:
 		action = Delete
-	case l.IsPinned:
-	case l.Kind != Dir:
-		action = p.surplus(l)
-	case !p.isLost[above.Name] && (l.Owner == Own || (l.Owner == User && p.Exact)):
-		action = Delete
+	default:
+		action = p.surplus(l, p.isEmptied[l.Name])
 	}
 	// What the mirror has delivered is no hotfix. It may have left the source while its directory could not be seen.
 	isDelivered := l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
@@ -208,9 +207,10 @@ func (p *planner) addObstacle(l *Local, wanted *Entry) {
 		action = Keep
 	case !p.IsDue(wanted.Name) || p.mustWait(Pair{Entry: wanted}):
 		action = Keep
-	case l.Kind == Dir && (l.Owner == Own || action == Keep):
+	case l.Kind == Dir && !l.IsStranded() && (l.Owner == Own || (action == Keep && p.isEmptied[l.Name])):
 		action = Delete // Only an empty one is, so nothing is lost.
 	}
+	p.isEmptied[Parent(l.Name)] = true
 	whole, hasOthers := p.inTheWay[wanted.Name]
 	if !hasOthers || (whole != Keep && action != Delete) {
 		whole = action
@@ -344,9 +344,12 @@ func (p *planner) addIdentical(pair Pair) {
 // ownerBits are the permissions that the owner of a directory always has.
 const ownerBits fs.FileMode = 0o700
 
-// addModes decides about the permissions of an existing directory. It loses them first, and gains them last.
-func (p *planner) addModes(pair Pair) {
+// addDir decides about an existing directory. It loses permissions first, and gains them last.
+func (p *planner) addDir(pair Pair) {
 	e, l := pair.Entry, pair.Old
+	if l.Owner == Own && (l.Mark != Marked || l.IsStranded()) {
+		p.Mark = append(p.Mark, e)
+	}
 	wanted := p.ModeOf(e, l)
 	gains := wanted&^l.Mode&^ownerBits != 0
 	if gains || p.hasOtherGroup(pair) {

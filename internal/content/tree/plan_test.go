@@ -51,7 +51,7 @@ func (r *round) sourceOf(name string) *Entry {
 }
 
 func changesOf(p *Plan) int {
-	return len(p.Restrict) + len(p.Clear) + len(p.Put) + len(p.Touch) + len(p.Delete) + len(p.Open)
+	return len(p.Mark) + len(p.Restrict) + len(p.Clear) + len(p.Put) + len(p.Touch) + len(p.Delete) + len(p.Open)
 }
 
 func hasName(pairs []Pair, name string) bool {
@@ -120,7 +120,9 @@ func TestAPlanLosesOnlyWhatTheRulesAllow(t *testing.T) {
 			isAllowed := l.Kind == File && (l.Owner == Own || (l.Owner == Yielded && !isSurplus))
 			switch {
 			case l.Kind == Dir: // It was empty.
-				isAllowed = !l.IsPinned && (l.Owner == Own || !isSurplus || (r.Exact && l.Owner == User))
+				hadEntries := slices.ContainsFunc(r.before, func(inner Local) bool { return Parent(inner.Name) == l.Name })
+				isSenders := l.Owner == Own && (!isSurplus || !r.SharesDirs || l.Mark == Marked || hadEntries)
+				isAllowed = !l.IsPinned && !l.IsStranded() && (isSenders || (!isSurplus && hadEntries) || (r.Exact && l.Owner == User))
 			case l.IsModified:
 				isAllowed = isAllowed && isUpdate && r.Overwrite && !r.Exact && !l.IsLink() && !e.IsLink()
 			case isSurplus:
@@ -148,7 +150,12 @@ func TestAPlanLeavesAloneWhatIsIgnoredUnknownOrNotDue(t *testing.T) {
 			isMissedDeletion := e.Kind == Dir && e.Name != l.Name && l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
 			isDue := r.IsDue(l.Name) || (e.Kind != Dir && r.IsDue(e.Name)) || isMissedDeletion
 			isProtected := r.Ignores(l.Name, l.Kind == Dir) || e.Kind == Unknown || !isDue
-			if isProtected && l.Kind != Gone && r.disk.entries[l.Name] != l {
+			now := r.disk.entries[l.Name]
+			if l.Kind == Dir && e.Kind == Dir && !r.Ignores(l.Name, true) { // A mark only records what the source has.
+				now.Mark = l.Mark
+				now.LostDisk = l.LostDisk
+			}
+			if isProtected && l.Kind != Gone && now != l {
 				return fmt.Errorf("%q has changed", l.Name)
 			}
 		}
@@ -298,11 +305,23 @@ func TestUnsettledFiles(t *testing.T) {
 	}
 }
 
-func TestTheEmptyDirectoriesOfAMissingDiskStay(t *testing.T) {
-	local := copyOf(Listing{dir(""), dir("disk"), dir("disk/a"), file("disk/m", 2), dir("disk/z"), dir("old")})
+func TestTheEmptyDirectoriesOfAMissingDiskOrAnotherSenderStay(t *testing.T) {
+	local, policy := copyOf(Listing{dir(""), dir("bobs"), dir("disk"), dir("disk/a"), dir("old"), dir("used"), file("used/f", 2)}), plainPolicy()
+	policy.SharesDirs = true
+	local[1].Mark = Unmarked
 	local[3].LostDisk = "lost"
-	plan := NewPlan(Listing{dir(""), dir("disk")}, local, plainPolicy())
-	check.Equal(t, "the deletions", len(plan.Delete), 1)
-	check.Equal(t, "the deleted name", plan.Delete[0].Name, "old")
-	check.Equal(t, "another source would lose them", plan.Loses(), true)
+	local[5].Mark = Unmarked
+	var deleted []string
+	for _, r := range NewPlan(Listing{dir(""), dir("disk")}, local, policy).Delete {
+		deleted = append(deleted, r.Name)
+	}
+	check.Equal(t, "the deletions", deleted, []string{"used/f", "used", "old"})
+}
+
+func TestAnotherSourceLosesStrandedFilesButNoDirectory(t *testing.T) {
+	for want, stranded := range map[bool]Entry{true: file("a", 2), false: dir("a")} {
+		local := copyOf(Listing{dir(""), stranded})
+		local[1].LostDisk = "lost"
+		check.Equal(t, "it loses a file", NewPlan(Listing{dir("")}, local, plainPolicy()).Loses(), want)
+	}
 }

@@ -2,7 +2,7 @@ package tree
 
 import "io/fs"
 
-// Mark says whether a mirror has delivered a copy, or found it identical to its source.
+// Mark says whether a mirror has created an entry, or found it identical to its source.
 type Mark byte
 
 // The marks.
@@ -57,6 +57,7 @@ type Policy struct {
 	InTheWay   Action // for those of them whose place the source needs; never Delete
 	KeepsUsers bool   // InTheWay applies only to modified copies
 	Unmarked   Action // for the sender's copies that the source lacks, unless they are Marked
+	SharesDirs bool   // the directories of all senders count as Own, as in a mesh without keys
 	TakesOver  bool   // identical files that are Yielded become the sender's
 	HasTimes   bool   // a copy follows a change of only the time
 	HasGroups  bool   // and one of only the group
@@ -73,11 +74,17 @@ type Policy struct {
 	ModeOf func(source *Entry, has *Local) fs.FileMode
 }
 
-// surplus returns what happens to a file that the source lacks.
-func (p *Policy) surplus(l *Local) Action {
+// surplus returns what happens to an entry that the source lacks. A directory is empty by then, and isEmptied means
+// that the plan has removed its entries.
+func (p *Policy) surplus(l *Local, isEmptied bool) Action {
 	switch {
-	case l.IsStranded():
+	case l.IsStranded() || l.IsPinned:
 		return Keep
+	case l.Kind == Dir:
+		isSenders := l.Owner == Own && (!p.SharesDirs || l.Mark == Marked || isEmptied)
+		if isSenders || (p.Exact && l.Owner == User) {
+			return Delete
+		}
 	case l.IsCopy() && l.Mark != Marked:
 		return p.Unmarked
 	case l.IsCopy():

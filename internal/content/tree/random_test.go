@@ -119,17 +119,15 @@ func (g generator) disturb(local []Local) {
 			l.Owner = pick(g, User, User, Other, Yielded)
 		}
 		l.IsPinned = i > 0 && g.oneIn(30)
-		if l.Kind == Dir {
-			continue
-		}
 		l.Mark = pick(g, Marked, Marked, Marked, Unmarked, Foreign)
-		l.IsModified = l.Owner != User && g.oneIn(6)
-		switch g.IntN(20) {
-		case 0:
+		l.IsModified = l.Kind != Dir && l.Owner != User && g.oneIn(6)
+		switch choice := g.IntN(20); {
+		case choice == 0:
 			l.LostDisk = "lost"
-		case 1:
+		case l.Kind == Dir:
+		case choice == 1:
 			*l = Local{Name: l.Name, Kind: Unknown, IsPinned: l.IsPinned}
-		case 2:
+		case choice == 2:
 			*l = Local{Name: l.Name, Kind: Gone, Owner: Own, Digest: pick(g, l.Digest, Digest{})}
 		}
 	}
@@ -154,6 +152,7 @@ func (g generator) policy() *Policy {
 	p := plainPolicy()
 	p.Overwrite = g.oneIn(3)
 	p.Exact = g.oneIn(4)
+	p.SharesDirs = g.oneIn(2)
 	p.TakesOver = g.oneIn(4)
 	p.InTheWay = pick(g, Keep, SetAside, Rename)
 	p.Unmarked = pick(g, Keep, Delete, SetAside)

@@ -280,20 +280,12 @@ func (s *sender) losses(before, after tree) (wrong []string) {
 		isKept := slices.ContainsFunc(names(after), func(now string) bool {
 			return isRenamed(name, now) && after[now].content == n.content
 		})
-		// Without keys, all senders' directories count as one's. An empty one also gives way to a file.
-		isEmptied := n.isDir() && s.sees(name) && !s.files[name].isDir() && (!strings.HasPrefix(path.Base(name), "user") || s.hasFileAbove(name))
-		// Only files record their disk, so a disk that has had none is not missed.
-		isUnrecorded := n.isDir() && s.unknown == "disk" && within(name, "disk") && !strings.HasPrefix(path.Base(name), "user") &&
-			!slices.ContainsFunc(names(before), func(file string) bool { return within(file, "disk") && strings.HasPrefix(before[file].content, s.name) })
-		if !isKept && !isEmptied && !isUnrecorded && !s.mayRemove(name, n) {
+		isUnused := name == "shared" && !s.files[name].isDir() // Its entries are checked themselves.
+		if !isKept && !isUnused && !s.mayRemove(name, n) {
 			wrong = append(wrong, fmt.Sprintf("lost: %s, a %v", name, n))
 		}
 	}
 	return wrong
-}
-
-func (s *sender) hasFileAbove(name string) bool {
-	return slices.ContainsFunc(filter(s.files, false), func(file string) bool { return within(name, file) })
 }
 
 func (s *sender) differences(dest tree) (wrong []string) {

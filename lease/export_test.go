@@ -3,6 +3,7 @@ package lease
 import (
 	"log/slog"
 
+	"github.com/zyremesh/go-zyre/internal/lease/recordfile"
 	"github.com/zyremesh/go-zyre/lease/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -13,7 +14,11 @@ func VoteOnDisk(m *service.Mesh, name, file string, log *slog.Logger, disk func(
 	if err != nil {
 		return nil, err
 	}
-	return startVoter(m, name, faultyFile{f, disk}, f.last, log)
+	r, err := recordfile.Open(f.path+".record", log)
+	if err != nil {
+		return nil, err
+	}
+	return startVoter(m, name, faultyFile{f, disk}, f.last, r, log)
 }
 
 type faultyFile struct {

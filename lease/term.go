@@ -30,6 +30,8 @@ type Term struct {
 	keeps sync.WaitGroup // counts the renewal requests
 	frees sync.WaitGroup // counts the release requests
 	until mono.Time      // set when the term is closed; guarded by the candidate's mu
+
+	record *recordWriter // nil before the first Update; guarded by the candidate's mu
 }
 
 func newTerm(l *Lease, epoch uint64) *Term {

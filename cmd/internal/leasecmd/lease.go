@@ -1,4 +1,4 @@
-// Package leasecmd defines the commands "lease hold" and "lease vote".
+// Package leasecmd defines the commands "lease hold", "lease vote" and "lease show".
 package leasecmd
 
 import (
@@ -23,7 +23,7 @@ two machines, run the third voter on any other device.`,
   zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: cli.NoSuchCommand,
 	}
-	cmd.AddCommand(newHold(), newVote())
+	cmd.AddCommand(newHold(), newVote(), newShow())
 	return cmd
 }
 

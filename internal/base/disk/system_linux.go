@@ -68,3 +68,12 @@ func Preallocate(file *os.File, bytes int64) bool {
 func createUnnamed(dir string) (*os.File, error) {
 	return os.OpenFile(dir, os.O_RDWR|unix.O_TMPFILE, 0o600)
 }
+
+// FlushData is like Flush, but skips metadata that is not needed to read the file, such as its times.
+func FlushData(file *os.File) error {
+	for {
+		if err := unix.Fdatasync(int(file.Fd())); err != unix.EINTR {
+			return unlessUnsupported(os.NewSyscallError("fdatasync", err))
+		}
+	}
+}

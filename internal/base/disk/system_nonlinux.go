@@ -21,3 +21,6 @@ func KeepsChangeTime(*os.File) bool { return false }
 func Preallocate(*os.File, int64) bool { return true }
 
 func createUnnamed(string) (*os.File, error) { return nil, errors.ErrUnsupported }
+
+// FlushData calls Flush.
+func FlushData(file *os.File) error { return Flush(file) }

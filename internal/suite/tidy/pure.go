@@ -25,6 +25,7 @@ var pure = map[string][]string{
 	"internal/base/framing":            nil,
 	"internal/content/tree":            nil,
 	"internal/content/treeentry":       nil,
+	"internal/lease/record":            nil,
 	"internal/base/backoff":            nil,
 	"internal/content/idlewatch":       nil,
 	"internal/base/mono":               nil,

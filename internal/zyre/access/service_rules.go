@@ -29,7 +29,7 @@ const (
 // layerEndpoints maps the name prefix of each built-in service to its endpoints.
 var layerEndpoints = map[string][]string{
 	naming.MapService:   {"sync", "read", "put", "get", "write"},
-	naming.LeaseService: {"show", "take", "keep", "free"},
+	naming.LeaseService: {"show", "take", "keep", "free", "open", "read", "put"},
 	// Whispers are letters, which have no endpoint.
 	naming.ChatService: {"", "days", "fetch", "file"},
 }

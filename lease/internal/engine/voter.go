@@ -103,6 +103,9 @@ func (v *Voter) CheckEpoch(text string) (uint64, error) {
 	return epoch, nil
 }
 
+// Learn notes an epoch that CheckEpoch has accepted, so that the next term gets a higher one.
+func (v *Voter) Learn(epoch uint64) { v.kept.Highest = max(v.kept.Highest, epoch) }
+
 // Take promises the lease for a new term, if no promise is active and the epoch is higher than any
 // seen before.
 func (v *Voter) Take(now mono.Time, caller zre.ID, epoch uint64) State {

@@ -3,6 +3,7 @@ package machine
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -104,6 +105,14 @@ func (v *Voter) Request(now mono.Time, r Request) VoterEffects {
 		v.save(now, &fx)
 	}
 	return fx
+}
+
+// Learn validates the epoch of a request for the record. The next term must have a higher one, even if this voter has
+// made no promise for it. The record's file stores it.
+func (v *Voter) Learn(epoch uint64) error {
+	epoch, err := v.rules.CheckEpoch(strconv.FormatUint(epoch, 10))
+	v.rules.Learn(epoch)
+	return err
 }
 
 // refusal returns why a request must not touch the promises, or "". A running promise belongs to

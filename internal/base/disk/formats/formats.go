@@ -42,6 +42,7 @@ func All() []Format {
 		{Kind: JobLog, Starts: []string{`"?job"?\t"?service"?\t"?input"?\t`}},
 		{Kind: Plan, Starts: []string{comments + PlanMagic + ` \d`}},
 		{Kind: "a voter's state", Starts: []string{`\d+ \d+ ` + id + `\s*$`}},
+		{Kind: "a lease's record", Magics: []string{RecordMagic}},
 		{Kind: "a node ID or a token", Starts: []string{id + `\s*$`}},
 		{Kind: "a file of known peers", Starts: []string{comments + id + ` \S{40}(\s|$)`}},
 		{Kind: Key, Starts: []string{id + id + `\s*$`, comments + `-----BEGIN `}},

@@ -10,6 +10,7 @@ const (
 	AddressesMagic = "zyre-addresses "
 	JournalMagic   = "filemq dirstore "
 	SpoolMagic     = "zyre log spool "
+	RecordMagic    = "zyre record "
 	PlanMagic      = "zyre-plan"
 	FleetMagic     = "#zyre-inventory-" // the ID of the first row
 	TraceMagic     = "zyre history"     // the field "format" of the header
@@ -62,8 +63,9 @@ const (
 	TokenSuffix    = "-page.token" // of a log's page
 	SpoolSuffix    = "-spool"      // of the records whose commit a collector is delaying
 	RotateSuffix   = "-rotate"     // of a request to rotate a log
+	RecordSuffix   = ".record"     // of a voter's copy of its lease's record
 	RescueSuffix   = ".recovering" // of the directory in which a damaged letter box is rebuilt
 )
 
 // SideSuffixes turn the name of a log, box, map or voter's file into those of the files that its program trusts.
-var SideSuffixes = []string{"-wal", "-shm", "-journal", SpoolSuffix, RotateSuffix, ".id", ".new", RescueSuffix}
+var SideSuffixes = []string{"-wal", "-shm", "-journal", SpoolSuffix, RotateSuffix, ".id", ".new", RescueSuffix, RecordSuffix, RecordSuffix + ".new"}

@@ -1,0 +1,216 @@
+package recordfile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
+	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/lease/record"
+)
+
+// Sizes in bytes.
+const (
+	// growth is how many zeros are added at a time.
+	growth = 64 << 10
+	// slack is how much longer than twice its content a file may get before it is rewritten.
+	slack = 1 << 20
+	// maxReserve is the free space that a record leaves for its voter's other file, unless the disk is tiny.
+	maxReserve = 1 << 20
+)
+
+// rewriteBackoff is the delay before a file is rewritten after an I/O error.
+var rewriteBackoff = backoff.Policy{First: time.Second, Max: 30 * time.Second}
+
+// A File is a copy with its file, which is created by the first request. It is not safe for concurrent use, and the
+// caller must ensure that no other process has it open.
+type File struct {
+	// Room returns how many more bytes the record may occupy. Tests replace it.
+	Room func() int64
+
+	path      string
+	log       *slog.Logger
+	copy      *record.Copy
+	isDamaged bool // the damaged file is still in place
+
+	file *os.File    // nil unless the file is known to contain copy, and to be flushed
+	info fs.FileInfo // after the last write
+	end  int64       // where the zeros begin
+
+	failure error // why the last write has failed, until retryAt
+	retryAt time.Time
+	delay   time.Duration
+}
+
+// Open reads the file at path. The copy is blank if that is missing or damaged.
+func Open(path string, log *slog.Logger) (_ *File, err error) {
+	f := &File{path: path, log: log}
+	f.Room = f.roomOnDisk
+	f.copy, f.end, err = read(path)
+	switch {
+	case disk.MayCreate(path, err):
+		f.copy = new(record.Copy)
+	case errors.Is(err, disk.ErrDamaged):
+		log.Warn("the voter's copy of the record is damaged, so the holder will refill it", "record", path)
+		f.copy = &record.Copy{Version: record.Damaged}
+		f.isDamaged = true
+	case err != nil:
+		return nil, err
+	default:
+		if f.resume() != nil { // The first request rewrites the file, and reports any error.
+			_ = f.Close()
+		}
+	}
+	return f, nil
+}
+
+// resume opens the file for further frames. An earlier process may have been killed during a write, or before its flush.
+func (f *File) resume() (err error) {
+	f.file, err = disk.OpenFile(disk.OS, f.path, os.O_RDWR, 0o600)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(f.file.Truncate(f.end), disk.Flush(f.file), disk.FlushName(f.path)); err != nil {
+		return err
+	}
+	f.info, err = f.file.Stat()
+	return err
+}
+
+// Epoch returns the epoch of the last term that has opened the copy.
+func (f *File) Epoch() uint64 { return f.copy.Fence.Epoch }
+
+// Serve handles a request, and returns its response once the state that it describes would survive a power cut.
+func (f *File) Serve(verb record.Verb, request record.Change) (*record.Change, error) {
+	if f.file != nil && f.wasChanged() {
+		f.log.Warn("the voter's copy of the record was moved or changed, and is being rewritten: stop a voter before you touch its files", "record", f.path)
+		_ = f.Close() // All that was confirmed is in memory.
+	}
+	change := f.copy.Decide(verb, request)
+	if change != nil || f.file == nil {
+		if err := f.save(change); err != nil {
+			return nil, err
+		}
+	}
+	if change != nil {
+		f.copy.Apply(change)
+	}
+	return f.copy.Response(verb, request), nil
+}
+
+func (f *File) wasChanged() bool {
+	now, err := os.Stat(f.path)
+	return err != nil || !os.SameFile(now, f.info) || now.Size() != f.info.Size() || !now.ModTime().Equal(f.info.ModTime())
+}
+
+// save makes the file contain the copy and then change, which may be nil.
+func (f *File) save(change *record.Change) error {
+	if time.Now().Before(f.retryAt) {
+		return f.failure
+	}
+	var frame []byte
+	if change != nil {
+		frame = appendfile.AppendFrame(nil, change.Append)
+	}
+	write, err := f.choose(int64(len(frame)))
+	if err != nil {
+		return err
+	}
+	if err := write(frame); err != nil {
+		_ = f.Close() // Its content is unknown now.
+		f.failure = disk.Explain(f.path, err)
+		f.delay = rewriteBackoff.Next(f.delay)
+		f.retryAt = time.Now().Add(f.delay)
+		return f.failure
+	}
+	f.delay = 0
+	return nil
+}
+
+// choose returns how to store a frame. The file grows only while a rewrite would fit too, because otherwise it could
+// never shrink.
+func (f *File) choose(size int64) (write func(frame []byte) error, _ error) {
+	content := int64(f.copy.Size())
+	fits := f.file != nil && f.end+size <= f.info.Size()
+	isWasteful := f.end+size > 2*content+slack
+	if fits && !isWasteful {
+		return f.append, nil
+	}
+	room, rewritten := f.Room(), content+size+growth
+	switch {
+	case f.file != nil && !isWasteful && room >= size+growth+rewritten:
+		return f.append, nil
+	case room >= rewritten:
+		return f.rewrite, nil
+	case fits:
+		return f.append, nil
+	}
+	return nil, fmt.Errorf("the disk of %s is too full: free at least %d KiB", f.path, (rewritten-room)>>10+1)
+}
+
+func (f *File) roomOnDisk() int64 {
+	dir, err := os.OpenRoot(filepath.Dir(disk.ResolveExisting(f.path)))
+	if err == nil {
+		defer dir.Close() // It was only read.
+		if free, isKnown := disk.FreeBytes(dir); isKnown {
+			return free - min(disk.DefaultReserve(dir), maxReserve)
+		}
+	}
+	return 1 << 62 // The write reports any problem.
+}
+
+func (f *File) append(frame []byte) (err error) {
+	end := f.end + int64(len(frame))
+	if end > f.info.Size() {
+		frame = append(frame, make([]byte, growth)...)
+	}
+	if _, err = f.file.WriteAt(frame, f.end); err == nil {
+		err = disk.FlushData(f.file)
+	}
+	if err != nil {
+		return err
+	}
+	f.end = end
+	f.info, err = f.file.Stat()
+	return err
+}
+
+func (f *File) rewrite(frame []byte) (err error) {
+	_ = f.Close() // All that was confirmed has been flushed.
+	if f.isDamaged {
+		if _, err := disk.SetAside(disk.OS, f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		f.isDamaged = false
+	}
+	data := append(appendfile.AppendFrame([]byte(firstLine), f.copy.Whole().Append), frame...)
+	f.end = int64(len(data))
+	err = disk.Replace(disk.OS, f.path, 0o600, func(w io.Writer) error {
+		_, err := w.Write(append(data, make([]byte, growth)...))
+		return err
+	})
+	if err == nil {
+		f.file, err = disk.OpenFile(disk.OS, f.path, os.O_RDWR, 0o600)
+	}
+	if err == nil {
+		f.info, err = f.file.Stat()
+	}
+	return err
+}
+
+// Close closes the file. A further request would rewrite it.
+func (f *File) Close() (err error) {
+	if f.file != nil {
+		err = f.file.Close()
+	}
+	f.file = nil
+	return err
+}

@@ -34,3 +34,12 @@ func (f faultyFile) save(kept engine.Kept) (bool, error) {
 	}
 	return f.voterFile.save(kept)
 }
+
+// SetRoom replaces the function that returns the free space for the voter's record. Call it before any request.
+func (v *Voter) SetRoom(room func() int64) { v.record.Room = room }
+
+// WithoutExpiry returns a term with the same epoch that lasts until end is called, or a voter reports a later one.
+func (t *Term) WithoutExpiry() (_ *Term, end func()) {
+	endless := newTerm(t.lease, t.epoch)
+	return endless, func() { endless.end(nil) }
+}

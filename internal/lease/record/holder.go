@@ -277,7 +277,7 @@ func (h *Holder) Reason() string {
 		case v.asking != "":
 			reason = "no response yet"
 		case !h.isLoaded && v.version == Damaged:
-			reason = "its copy was damaged; if a quorum of copies are, restore the record"
+			reason = "its copy was damaged, so restore the record unless a quorum of copies is intact"
 		case !h.isLoaded && v.version.IsBlank():
 			reason = "it has no copy yet, so it counts only once all voters have answered"
 		default:

@@ -16,7 +16,8 @@
 //   - [github.com/zyremesh/go-zyre/service] provides request-reply calls with load balancing.
 //   - [github.com/zyremesh/go-zyre/shared] provides replicated key-value stores.
 //   - [github.com/zyremesh/go-zyre/letters] provides store-and-forward messages for offline peers.
-//   - [github.com/zyremesh/go-zyre/lease] provides distributed locks with an expiry.
+//   - [github.com/zyremesh/go-zyre/lease] provides distributed locks with an expiry, and a small
+//     linearizable store for the holder.
 //   - [github.com/zyremesh/go-zyre/content] transfers files between nodes.
 //   - [github.com/zyremesh/go-zyre/chat] provides rooms with history, private messages and attachments, for
 //     your own chat application or bot.

@@ -69,7 +69,7 @@ func TestProgramsCompile(t *testing.T) {
 // parametersOf returns the variables that the text of a page gives its fragments.
 func parametersOf(page string) string {
 	return map[string]string{
-		"docs/guide/lease.md":                 ", voters []zyre.ID, work func(context.Context, uint64) error",
+		"docs/guide/lease.md":                 ", voters []zyre.ID, work func(context.Context, *lease.Term) error",
 		"docs/guide/letters.md":               ", ann zyre.ID",
 		"docs/guide/test-your-application.md": ", lan *zyretest.LAN, program, relayProgram zyretest.Program",
 	}[page]

@@ -9,13 +9,13 @@
 //	...
 //	l, err := lease.Open(m, "primary", lease.Options{Voters: []zyre.ID{a, b, c}})
 //	...
-//	term, err := l.Hold(ctx) // waits until this node holds the lease
-//	...
-//	err = work(term.Context(), term.Epoch())
-//	err = term.Close(ctx)
+//	err = l.Run(ctx, func(ctx context.Context, term *lease.Term) error {
+//		return work(ctx, term.Epoch()) // runs while this node holds the lease, and must stop when ctx ends
+//	})
 //
 // A node that waits for the lease is a candidate, and the period for which it then holds the lease is a
-// term. Each term has a number, called its epoch, which is greater than that of every earlier term.
+// term. Each term has a number, called its epoch, which is greater than that of every earlier term as long
+// as the voters keep their files.
 //
 // The voters are a fixed set of three or five nodes, each of which calls [Vote]. A quorum (a majority
 // of the voters) grants the lease, so there is at most one holder even during a network partition.
@@ -29,6 +29,19 @@
 // seen:
 //
 //	UPDATE job SET state = $1, epoch = $2 WHERE epoch <= $2
+//
+// An epoch can recur if a voter loses its state file and restarts with the same ID, because [Vote]
+// cannot tell that from a first start. A fencing token is then not enough, but the record stays safe.
+//
+// # The record
+//
+// The voters can store a record for the holder: up to 8 MiB of keys with JSON values, which the next
+// holder inherits. [Term.Update] runs linearizable transactions on it. The record survives the loss of
+// a minority of the voters' disks. Its first use needs all voters.
+//
+// Only the holder can use the record, so it typically offers a service during its term. To make a
+// request safe to repeat across holders, store its ID with its result in the same transaction, as
+// examples/dispatcher does. The record has no watches or TTLs, and is not meant for large state.
 //
 // # Permissions
 //
@@ -47,8 +60,12 @@
 //
 // All nodes must use the same list of voters. To change the list, first stop all voters and candidates.
 // Each voter's file starts with the highest epoch that the voter has seen. Copy the file with the
-// greatest such number to every voter on the new list, and then restart the nodes. Never restore a
-// voter's file from a backup, and never run two copies of a voter.
+// greatest such number to every voter on the new list, and then restart the nodes. If the lease has a
+// record, remove or replace only one voter at a time, and let an Update succeed on the new list before
+// the next change.
+//
+// Never restore a voter's state file from a backup, and never run two copies of a voter. To restore the
+// record, stop all voters and candidates, and copy the same ".record" file to every voter.
 //
 // # Slow links
 //

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/lease"
@@ -60,11 +61,63 @@ func Example() {
 		log.Fatal(err)
 	}
 	defer backup.Close(ctx)
-	term, err := backup.Hold(ctx)
+	err = backup.Run(ctx, func(_ context.Context, term *lease.Term) error {
+		// A real job has to stop when its context ends, and sends the epoch with each write.
+		fmt.Println("this node has the term", term.Epoch())
+		return nil
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	defer term.Close(ctx)
-	// The job has to stop when term.Context ends, and sends the epoch with each write.
-	fmt.Println("this node has the term", term.Epoch())
+}
+
+// The holder serves calls until it is interrupted. If it loses the lease, it stands by again.
+func ExampleLease_Run() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	m, shutdown := startMesh(context.Background())
+	defer shutdown()
+	var voters []zyre.ID // the IDs that "zyre lease vote primary" prints
+	l, err := lease.Open(m, "primary", lease.Options{Voters: voters})
+	if err != nil {
+		log.Fatal(err)
+	}
+	err = l.Run(ctx, func(ctx context.Context, term *lease.Term) error {
+		svc, err := m.Serve("epoch", func(context.Context, *service.Request) ([]byte, error) {
+			return fmt.Append(nil, term.Epoch()), nil
+		})
+		if err != nil {
+			return err
+		}
+		<-ctx.Done()
+		return svc.Close(context.WithoutCancel(ctx))
+	})
+	if err != nil && ctx.Err() == nil {
+		log.Fatal(err)
+	}
+}
+
+// No invoice number is printed twice, whichever nodes run this, and however they fail.
+func ExampleTerm_Update() {
+	ctx := context.Background()
+	m, shutdown := startMesh(ctx)
+	defer shutdown()
+	var voters []zyre.ID // the IDs that "zyre lease vote invoices" prints
+	l, err := lease.Open(m, "invoices", lease.Options{Voters: voters})
+	if err != nil {
+		log.Fatal(err)
+	}
+	var number int
+	err = l.Run(ctx, func(ctx context.Context, term *lease.Term) error {
+		return term.Update(ctx, func(tx *lease.Tx) error {
+			last, _ := tx.Get[int]("last")
+			number = last + 1
+			tx.Set("last", number)
+			return nil
+		})
+	})
+	if err != nil {
+		log.Fatal(err) // After service.ErrInDoubt, the number may be skipped.
+	}
+	fmt.Println("invoice", number)
 }

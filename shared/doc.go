@@ -56,7 +56,8 @@
 //
 // There are no locks or atomic read-modify-write operations such as counters. If two members write the
 // same key concurrently, both calls succeed and one value is lost. [Change.Overruled] reports the loss
-// to its writer. For mutual exclusion, use package lease.
+// to its writer. For mutual exclusion, use package lease. Keep counters in the lease's record, because
+// a new holder's copy of a map can be stale.
 //
 // The members' copies can differ while messages are in flight. A deleted key can reappear if a member
 // stays offline while 100,000 other keys are deleted.

@@ -17,7 +17,8 @@ func New() *cobra.Command {
 		Long: `Coordinate nodes with a lease, a distributed lock with an expiry. A lease has at
 most one holder, even during a network partition. Three or five nodes act as
 voters, and a quorum (a majority) of them must grant the lease. If you have only
-two machines, run the third voter on any other device.`,
+two machines, run the third voter on any other device. The voters also store
+the lease's record, a small key-value store for a Go program that holds it.`,
 		Example: `  zyre lease vote backup                                  # on three devices
   # Each voter prints its ID. With those IDs in $A, $B and $C:
   zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,

@@ -31,8 +31,9 @@ func newVote() *cobra.Command {
 --voter". Three or five voters together grant the lease to one node at a time.
 
 The voter records its votes in a file, and stores its node ID in a second file
-next to it. You can move both files to another machine together, but never run
-two voters from them, and never restore them from a backup. A voter that has
+next to it. If a holder uses the lease's record, a third file has this voter's
+copy. You can move the files to another machine together, but never run two
+voters from them, and never restore one voter from a backup. A voter that has
 its ID but has lost its votes does not start.
 
 The exit code is 1 if the roster does not allow this member to vote. A running

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestContentMatchesAMap(t *testing.T) {
@@ -83,5 +85,15 @@ func TestACopyRefusesWhatDoesNotFollowIt(t *testing.T) {
 	}
 	if response := c.Response(Read, Change{Ballot: Ballot{1, 1}}); len(response.Lines) > 0 {
 		t.Error("an earlier term can read")
+	}
+}
+
+func TestTheJournalIsLimitedByTheContent(t *testing.T) {
+	h := NewHolder(Ballot{1, 1}, zre.ID{}, []zre.ID{{1}})
+	for i := range 1000 {
+		h.Commit(0, AppendLine(nil, fmt.Sprint(i%10), fmt.Sprint(i)))
+		if len(h.journal) > 2*h.Size() {
+			t.Fatalf("the journal has %d bytes, and the content %d", len(h.journal), h.Size())
+		}
 	}
 }

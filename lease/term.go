@@ -40,7 +40,8 @@ func newTerm(l *Lease, epoch uint64) *Term {
 	return t
 }
 
-// Epoch returns the term's fencing token, which is greater than that of every earlier term.
+// Epoch returns the term's fencing token, which is greater than that of every earlier term, as long as no voter has
+// lost its file.
 func (t *Term) Epoch() uint64 { return t.epoch }
 
 // Until returns the time, as measured by [Clock], by which all work of the term must have stopped. Each

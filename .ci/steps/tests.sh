@@ -93,7 +93,7 @@ find_race_packages() {
 race_sample() {
 	{
 		go list -deps -f '{{if and .Module .Module.Main}}{{.ImportPath}}{{end}}' ./zyre
-		go list ./{service,content,filemq,zrelog}/...
+		go list ./{service,content,filemq,zrelog,lease}/...
 	} | sed "s#^$(go list -m)#.#"
 }
 

@@ -21,6 +21,8 @@ const (
 	maxEpochLead = 500_000_000
 )
 
+const damagedText = "its copy is damaged: if that is true of a quorum, restore the record"
+
 var retryBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: time.Second}
 
 // An Ask is a request that the driver sends to a voter. It must then call Answered or Failed. Each voter has at most
@@ -129,6 +131,11 @@ func (h *Holder) Answered(now mono.Time, id zre.ID, response Change) Effects {
 	v.isOpen = true
 	v.version = response.To
 	switch v.asking {
+	case Open:
+		if v.version == Damaged && !v.isReported {
+			v.isReported = true
+			fx.Troubles = append(fx.Troubles, Trouble{id, damagedText})
+		}
 	case Read:
 		h.load(response, &fx)
 	case Put:
@@ -277,7 +284,7 @@ func (h *Holder) Reason() string {
 		case v.asking != "":
 			reason = "no response yet"
 		case !h.isLoaded && v.version == Damaged:
-			reason = "its copy was damaged, so restore the record unless a quorum of copies is intact"
+			reason = damagedText
 		case !h.isLoaded && v.version.IsBlank():
 			reason = "it has no copy yet, so it counts only once all voters have answered"
 		default:

@@ -59,7 +59,7 @@ func Open(path string, log *slog.Logger) (_ *File, err error) {
 	case disk.MayCreate(path, err):
 		f.copy = new(record.Copy)
 	case errors.Is(err, disk.ErrDamaged):
-		log.Warn("the voter's copy of the record is damaged, so the holder will refill it", "record", path)
+		log.Warn("the voter's copy of the record is damaged, and does not count until a holder has refilled it", "record", path)
 		f.copy = &record.Copy{Version: record.Damaged}
 		f.isDamaged = true
 	case err != nil:
@@ -78,9 +78,14 @@ func (f *File) resume() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(f.file.Truncate(f.end), disk.Flush(f.file), disk.FlushName(f.path)); err != nil {
-		return err
+	size, err := f.file.Seek(0, io.SeekEnd)
+	if err == nil {
+		_, err = f.file.WriteAt(make([]byte, max(0, size-f.end)), f.end)
 	}
+	return cmp.Or(err, disk.Flush(f.file), disk.FlushName(f.path), f.stat())
+}
+
+func (f *File) stat() (err error) {
 	f.info, err = f.file.Stat()
 	return err
 }
@@ -139,7 +144,7 @@ func (f *File) save(change *record.Change) error {
 // never shrink.
 func (f *File) choose(size int64) (write func(frame []byte) error, _ error) {
 	content := int64(f.copy.Size())
-	fits := f.file != nil && f.end+size <= f.info.Size()
+	fits := f.file != nil && f.end+size+minZeros <= f.info.Size()
 	isWasteful := f.end+size > 2*content+slack
 	if fits && !isWasteful {
 		return f.append, nil
@@ -167,20 +172,17 @@ func (f *File) roomOnDisk() int64 {
 	return 1 << 62 // The write reports any problem.
 }
 
-func (f *File) append(frame []byte) (err error) {
+func (f *File) append(frame []byte) error {
 	end := f.end + int64(len(frame))
-	if end > f.info.Size() {
+	if end+minZeros > f.info.Size() { // The size comes first, so that a torn frame does not look like truncation.
+		if err := cmp.Or(f.file.Truncate(end+growth), disk.Flush(f.file)); err != nil {
+			return err
+		}
 		frame = append(frame, make([]byte, growth)...)
 	}
-	if _, err = f.file.WriteAt(frame, f.end); err == nil {
-		err = disk.FlushData(f.file)
-	}
-	if err != nil {
-		return err
-	}
+	_, err := f.file.WriteAt(frame, f.end)
 	f.end = end
-	f.info, err = f.file.Stat()
-	return err
+	return cmp.Or(err, disk.FlushData(f.file), f.stat())
 }
 
 func (f *File) rewrite(frame []byte) (err error) {
@@ -200,10 +202,7 @@ func (f *File) rewrite(frame []byte) (err error) {
 	if err == nil {
 		f.file, err = disk.OpenFile(disk.OS, f.path, os.O_RDWR, 0o600)
 	}
-	if err == nil {
-		f.info, err = f.file.Stat()
-	}
-	return err
+	return cmp.Or(err, f.stat())
 }
 
 // Close closes the file. A further request would rewrite it.

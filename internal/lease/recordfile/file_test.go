@@ -98,13 +98,14 @@ func TestATornLastFrameIsIgnored(t *testing.T) {
 	whole, end := check.Must(os.ReadFile(v.path)), v.end
 	for at := begin; at < end; at += 3 {
 		for _, hole := range [][2]int64{{at, end}, {begin, at + 4}} { // Its sectors may arrive in any order.
-			torn := bytes.Clone(whole[:end+10])
+			torn := bytes.Clone(whole[:end+minZeros])
 			clear(torn[hole[0]:hole[1]])
 			check.NoError(t, os.WriteFile(v.path, torn, 0o600))
 			v.restart()
 			check.Equal(t, "the value", v.copy.Get("a"), "1")
 		}
 	}
+	check.Equal(t, "whether the torn frame is left", bytes.Contains(check.Must(os.ReadFile(v.path)), []byte("222")), false)
 	check.NoError(t, v.set("b", "3"))
 	v.wantStored()
 	check.Equal(t, "the log", v.logged.String(), "")
@@ -112,10 +113,12 @@ func TestATornLastFrameIsIgnored(t *testing.T) {
 
 func TestADamagedFileNeverPassesForAnOlderCopy(t *testing.T) {
 	for name, damage := range map[string]func(data []byte) []byte{
-		"a frame in the middle": func(data []byte) []byte { return bytes.Replace(data, []byte("second"), []byte("sekond"), 1) },
-		"the first frame":       func(data []byte) []byte { return data[:len(firstLine)+10] },
-		"empty":                 func([]byte) []byte { return nil },
-		"zeros":                 func(data []byte) []byte { return make([]byte, len(data)) },
+		"a frame in the middle":   func(data []byte) []byte { return bytes.Replace(data, []byte("second"), []byte("sekond"), 1) },
+		"the first frame":         func(data []byte) []byte { return data[:len(firstLine)+10] },
+		"truncated in a frame":    func(data []byte) []byte { return data[:bytes.Index(data, []byte("third"))] },
+		"truncated after a frame": func(data []byte) []byte { return data[:bytes.Index(data, []byte("second\n"))+len("second\n")+3] },
+		"empty":                   func([]byte) []byte { return nil },
+		"zeros":                   func(data []byte) []byte { return make([]byte, len(data)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := newVoter(t)
@@ -136,6 +139,17 @@ func TestADamagedFileNeverPassesForAnOlderCopy(t *testing.T) {
 	}
 }
 
+func TestARestartedVoterNeedsNoRoomForTheNextWrites(t *testing.T) {
+	v := newVoter(t)
+	v.restart()
+	v.Room = func() int64 { return 0 }
+	check.NoError(t, v.set("a", "1"))
+	v.wantStored()
+	file := v.file
+	check.NoError(t, v.Close())
+	check.Equal(t, "whether the file is closed", errors.Is(file.Close(), os.ErrClosed), true)
+}
+
 func TestANewerFileIsLeftAlone(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "r")
 	check.NoError(t, os.WriteFile(path, []byte("zyre record 2\n"), 0o600))
@@ -147,7 +161,8 @@ func TestAFileThatWasTouchedIsRewrittenBeforeTheNextResponse(t *testing.T) {
 	for name, touch := range map[string]func(path string, old []byte) error{
 		"removed": func(path string, _ []byte) error { return os.Remove(path) },
 		"truncated": func(path string, old []byte) error {
-			return os.WriteFile(path, old[:len(old)-1], 0o600)
+			info := check.Must(os.Stat(path))
+			return errors.Join(os.WriteFile(path, old[:len(old)-1], 0o600), os.Chtimes(path, time.Time{}, info.ModTime()))
 		},
 		"overwritten": func(path string, old []byte) error {
 			return errors.Join(os.WriteFile(path, old, 0o600), os.Chtimes(path, time.Time{}, time.Now().Add(time.Second)))

@@ -2,6 +2,7 @@
 //
 // After the line "zyre record 1", the file has frames of package appendfile, each with one record.Change. The first
 // creates the copy. Zeros follow the last, so that the next is written in place, and its flush involves no metadata.
+// A file that does not end with zeros has been truncated.
 package recordfile
 
 import (
@@ -18,6 +19,8 @@ import (
 const (
 	version   = 1
 	firstLine = formats.RecordMagic + "1\n"
+	// minZeros is more than can occur in a frame.
+	minZeros = 16
 )
 
 // Read returns the copy in the file at path. The error matches fs.ErrNotExist if there is none, and may match
@@ -55,7 +58,7 @@ func read(path string) (c *record.Copy, end int64, err error) {
 		rest = rest[size:]
 	}
 	// Only the last frame can be torn, and it was not confirmed. An older state must not pass for the latest.
-	if c == nil || hasFrame(rest) {
+	if c == nil || !bytes.HasSuffix(rest, make([]byte, minZeros)) || hasFrame(rest) {
 		return nil, 0, fmt.Errorf("%s is %w", path, disk.ErrDamaged)
 	}
 	return c, int64(len(data) - len(rest)), nil

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/lease/record"
 	"github.com/zyremesh/go-zyre/internal/lease/recordfile"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 func newShow() *cobra.Command {
@@ -66,7 +67,7 @@ func notAVoter(path string) error {
 func showPromise(out *console.Printer, path string) error {
 	const maxSize = 4096
 	data, err := textfile.Bytes(path, maxSize, textfile.Anyone)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, textfile.ErrSize) {
 		return err
 	}
 	var promise struct {
@@ -74,14 +75,15 @@ func showPromise(out *console.Printer, path string) error {
 		Holder string `json:"holder,omitempty"`
 	}
 	text, _ := textfile.DecodeStored(data) // It is empty after an error.
-	if _, err := fmt.Sscan(text, new(uint64), &promise.Epoch, &promise.Holder); err != nil {
+	_, err = fmt.Sscan(text, new(uint64), &promise.Epoch, &promise.Holder)
+	if _, notID := zre.ParseID(promise.Holder); err != nil || notID != nil {
 		return notAVoter(path)
 	}
 	if promise.Epoch == 0 {
 		promise.Holder = ""
 		out.Linef("this voter has made no promise")
 	} else {
-		out.Linef("this voter last promised epoch %d to %s; that term may have ended", promise.Epoch, console.Escape(promise.Holder))
+		out.Linef("this voter last promised epoch %d to %s; that term may have ended", promise.Epoch, promise.Holder)
 	}
 	out.Object(promise)
 	return nil
@@ -108,6 +110,9 @@ func showRecord(out *console.Printer, c *record.Copy) {
 	for line := range bytes.Lines(c.Lines()) {
 		key, value, _ := bytes.Cut(bytes.TrimSuffix(line, []byte("\n")), []byte("\t"))
 		out.Linef("%s\t%s", console.Escape(string(key)), console.Escape(string(value)))
+		if !json.Valid(value) { // A voter stores whatever a holder sends.
+			value = console.JSONLine(string(value))
+		}
 		out.Object(struct {
 			Key   string          `json:"key"`
 			Value json.RawMessage `json:"value"`

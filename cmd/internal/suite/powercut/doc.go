@@ -9,7 +9,8 @@
 // has succeeded, so a missing fsync loses data.
 //
 // The tests cover received files and their receipts, even in the middle of a group commit, as well as
-// maps, keys, rosters, voters, letters, job logs and the collector's log. They do not model other file
-// systems, or storage that ignores flushes. TestDamagedCredentialsFailClosed, which make long runs, and the
+// maps, keys, rosters, voters and their records, letters, job logs and the collector's log. One fills a tmpfs with a record.
+// They do not model other file systems, or storage that ignores flushes.
+// TestDamagedCredentialsFailClosed, which make long runs, and the
 // tests of each storage package cover files that a power cut has filled with zeros.
 package powercut

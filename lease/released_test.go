@@ -1,10 +1,14 @@
 package lease_test
 
 import (
+	"context"
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/lease/recordfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -44,4 +48,28 @@ func TestReleasedVoter(t *testing.T) {
 	if term.Epoch() <= want.Highest {
 		t.Errorf("epoch %d follows %d", term.Epoch(), want.Highest)
 	}
+}
+
+// The sample has seen two terms, and a rewrite. See testdata/README.md.
+func TestReleasedRecord(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	check.NoError(t, os.CopyFS(dir, os.DirFS("testdata")))
+	file := filepath.Join(dir, "v1-record.lease")
+	stored := check.Must(recordfile.Read(file + ".record"))
+	check.Equal(t, "the epochs of the fence and the version", [2]uint64{stored.Fence.Epoch, stored.Version.Epoch}, [2]uint64{2, 2})
+	check.Equal(t, "the content", string(stored.Lines()), "count\t2\ngröße\t\"XL\"\norder/1\t{\"robot\":\"ann\"}\n")
+
+	long.Only(t) // a restarted voter waits before it promises
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{ID: zyre.ID{1}}))
+	meshtest.Close(t, check.Must(lease.Vote(m, "primary", file)))
+	check.NoError(t, open(t, m, []zyre.ID{{1}}).Run(meshtest.Context(t), func(ctx context.Context, term *lease.Term) error {
+		return term.Update(ctx, func(tx *lease.Tx) error {
+			want := map[string]any{"count": 2.0, "größe": "XL", "order/1": map[string]any{"robot": "ann"}}
+			check.Equal(t, "the record", maps.Collect(tx.All[any]("")), want)
+			tx.Set("count", 3)
+			return nil
+		})
+	}))
+	check.Equal(t, "the new count", check.Must(recordfile.Read(file+".record")).Get("count"), "3")
 }

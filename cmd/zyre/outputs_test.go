@@ -70,6 +70,8 @@ var storedFiles = []storedFile{
 	{name: "map", path: "lobby.map"},
 	{name: "voter", path: "a.lease"},
 	{name: "voter ID", path: "a.lease.id"},
+	{name: "lease record", path: "a.lease.record", content: "zyre record 1\n"},
+	{name: "damaged lease record", path: "b.lease.record", content: "\x00\x00", byPlace: true},
 	{name: "node ID", path: "ann.id"},
 	{name: "public key", path: "ann"},
 	{name: "secret key", path: "ann_secret"},

@@ -31,6 +31,7 @@ func TestNoPathOfACommandLeadsThroughAReceivedLink(t *testing.T) {
 	wantRefusal("", "keyring", "allow", path, strings.Repeat("1", 40))
 	wantRefusal("", "keyring", "revoke", path, "ann")
 	wantRefusal("", "man", path)
+	wantRefusal("", "lease", "show", "job", "--file", path)
 	wantRefusal("", "log", "query")
 	wantRefusal("", "log", "rotate", inbox+"/old.db")
 	wantRefusal("", clitest.OnLoopback(clitest.Port(t), "inventory", "--keep", path)...)

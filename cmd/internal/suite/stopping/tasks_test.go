@@ -129,6 +129,7 @@ func briefTasks() []row {
 	rows := []row{
 		{name: "letters ls", args: "letters ls --box box.db", prepare: newLetter, product: true, done: "grep job stdout"},
 		{name: "letters cancel", args: "letters cancel --box box.db " + letterKey, prepare: newLetter, done: "zyre letters ls --all --box box.db | grep -i cancel"},
+		{name: "lease show", args: "lease show l", prepare: "printf '7 7 %032d' 1 >l.lease", product: true, done: "grep 'epoch 7' stdout"},
 		{name: "log export", args: "log export --db log.db", prepare: newLog, product: true, done: "grep END stdout"},
 		{name: "log query", args: "log query --db log.db", prepare: newLog, product: true, done: "grep END stdout"},
 		{name: "log stats", args: "log stats --db log.db", prepare: newLog, product: true, done: hasOutput},

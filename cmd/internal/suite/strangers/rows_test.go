@@ -235,6 +235,7 @@ var offline = []row{
 	{run: "serve job --interface lo --workspace work" + handler, daemon: true, prints: "offers job", tries: runsJob},
 	{run: "letters ls", prepare: newLetter},
 	{run: `letters cancel $(sed -n 's/.*"LETTER".*"key":"\([^"]*\)".*/\1/p' posted)`, prepare: newLetter},
+	{run: "lease show l", prepare: "echo 1 1 " + voter + " >l.lease"},
 	{run: "log export --db log.db", prepare: newLog},
 	{run: "log query --db log.db", prepare: newLog},
 	{run: "log stats --db log.db", prepare: newLog},

@@ -26,6 +26,7 @@ var pageRows = map[string]string{
 	"letter box":                     "box, default box, chat box",
 	"shared map":                     "map",
 	"voter state":                    "voter, voter ID",
+	"lease record":                   "lease record",
 	"roster directory":               "roster, roster owner, roster signing key, roster secret key, roster public key, unconfirmed members, invitations, member addresses",
 	"node ID, keys":                  "node ID, secret key, public key, publisher key, publisher ID, passphrase, keyring, known peers",
 	"file journal and partial files": "file journal, source journal, partial file, ranges of a partial file",
@@ -59,7 +60,7 @@ var pageRows = map[string]string{
 // otherNames maps the names on the page that are not part of a row's path to that row.
 var otherNames = map[string]string{
 	"publish-N.id": "publisher ID", "NAME.lease": "voter", "NAME.lease.id": "voter ID", "FILE.lock": "lock", "plans": "fault plan",
-	"NAME-page.token": "page token", "log-page.token": "page token", "digests-TAG": "digests in a source",
+	"NAME-page.token": "page token", "log-page.token": "page token", "digests-TAG": "digests in a source", "NAME.lease.record": "lease record",
 }
 
 // notStored lists the names on the page that need no row.

@@ -60,6 +60,10 @@ var storeRows = []*row{
 	},
 	{name: "voter", scene: voterScene, file: "d/door.lease", all: `(?m)^1 1 \w{32}`, policy: trusted},
 	{name: "voter ID", scene: voterScene, file: "d/door.lease.id", all: "$ID", policy: trusted, except: results{missing: startsEmpty}},
+	{
+		name: "lease record", scene: recordScene, file: "d/door.lease.record", all: "order-1", part: "order-1", upgrade: newerAfter("zyre record "),
+		policy: recovered, except: results{missing: rebuilds, readOnly: works},
+	},
 }
 
 var isEmpty = notApplicable("the file is empty")

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-lines bench-rsync bench-many bench-updates bench-large-update bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-record bench-libzmq bench-zenoh bench-lines bench-rsync bench-many bench-updates bench-large-update bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -62,6 +62,9 @@ bench-headline: ## measure the figures of the README in one run (root, Linux)
 
 bench-log: ## measure log writes, and searches in ten million records (several minutes, 1 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
+
+bench-record: ## compare a lease's record with JetStream's key-value store; TMPDIR must be on a disk (two minutes)
+	go test -C service/natsbench -run '^$$' -bench 'Record|Takeover' -benchtime 15x
 
 # With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq
 # with CURVE. Ratios are computed per round.

@@ -1,5 +1,5 @@
-// Package natsbench compares calls with those of NATS and gRPC, and topics with those of NATS, over loopback
-// and in the same run. It is a separate module, so that the library depends on neither:
+// Package natsbench compares calls with those of NATS and gRPC, topics with those of NATS, and a lease's record with
+// JetStream, over loopback and in the same run. It is a separate module, so that the library depends on neither:
 //
 //	cd service/natsbench && go test -bench .
 package natsbench

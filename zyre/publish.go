@@ -59,9 +59,6 @@ func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
 // unless they are closed or their nodes exit first. A node with more filters than this one stores for
 // it is sent every message, and counts for every topic.
 //
-// A leaf asks its peers for their filters only when it first publishes, or calls WaitSubscribers. With a count
-// of 0 at startup, its first publication does not wait for peers that have become unreachable since.
-//
 // The error matches ErrInvalidTopic, ErrClosed or ctx.Err().
 func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) error {
 	t, err := n.topicDriver()

@@ -80,7 +80,7 @@ func newTopicDriver(n *Node, guard *access.Guard) *topicDriver {
 	}
 }
 
-// topicDriver returns the node's driver, which it attaches on first use. Until then, no message pays for topics.
+// topicDriver returns the node's driver, which it attaches on first use. Until then, topics add no cost to other messages.
 func (n *Node) topicDriver() (*topicDriver, error) {
 	if n.mu.Reentered() {
 		return nil, ErrInCallback
@@ -109,7 +109,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 
 // noticeSubscriber attaches the driver when a peer joins the group of subscribers. The caller must hold mu.
 func (n *Node) noticeSubscriber(join *Event) {
-	if join.Group != naming.TopicGroup || n.isLeaf || n.topics.isAttached.Load() {
+	if join.Group != naming.TopicGroup || n.topics.isAttached.Load() {
 		return
 	}
 	// An application that has joined the group without Subscribe implements the protocol itself.

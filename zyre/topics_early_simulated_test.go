@@ -23,9 +23,6 @@ func TestAFirstPublicationDoesNotWaitForBystanders(t *testing.T) {
 				cfg := smallHold
 				cfg.Leaf = isLeaf
 				robot, dashboard := addTopicHost(lan, "robot", cfg), addTopicHost(lan, "dashboard", smallHold)
-				if isLeaf { // as the guide recommends
-					check.NoError(t, robot.WaitSubscribers(t.Context(), "camera", 0))
-				}
 				dashboard.subscribe(t, "other")
 				s := dashboard.subscribe(t, "camera")
 				lan.Partition(laptop.host)
@@ -33,6 +30,9 @@ func TestAFirstPublicationDoesNotWaitForBystanders(t *testing.T) {
 				robot.publishBulk(t, "camera", 100)
 				if err := robot.Flush(t.Context()); err != nil || time.Since(start) > time.Second {
 					t.Errorf("Flush returns %v after %v", err, time.Since(start))
+				}
+				if err := robot.Shutdown(t.Context()); err != nil || time.Since(start) > 2*time.Second {
+					t.Errorf("Shutdown returns %v after %v", err, time.Since(start))
 				}
 				check.Equal(t, "messages at the subscriber", len(readAll(s)), 100)
 			})
@@ -61,17 +61,38 @@ func TestABlockedSubscriberDelaysOnlyItsOwnTopics(t *testing.T) {
 	})
 }
 
-func TestALeafThatNeverPublishesIsSentNoFilters(t *testing.T) {
+func TestAnIdleLeafIsNotSentTheChangesOfFilters(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gateway := addTopicHost(lan, "gateway", zyre.Config{})
+		first := gateway.subscribe(t, "a")
 		idle, reader := addTopicHost(lan, "idle", zyre.Config{Leaf: true}), addTopicHost(lan, "reader", zyre.Config{Leaf: true})
 		reader.subscribe(t, "commands")
 		toIdle, toReader := idle.countReceived(), reader.countReceived()
+		wantBytes := func(when string, want int) {
+			time.Sleep(time.Second)
+			check.Equal(t, "bytes "+when, [2]int64{toIdle.Swap(0), toReader.Swap(0)}, [2]int64{int64(want), int64(want)})
+		}
 		gateway.subscribe(t, "a")
-		gateway.subscribe(t, "b").Close()
-		time.Sleep(time.Second)
-		check.Equal(t, "bytes sent to a leaf without subscriptions", toIdle.Load(), 0)
-		check.Equal(t, "bytes sent to a leaf that subscribes", toReader.Load(), 0)
+		first.Close()
+		wantBytes("without a new filter", 0)
+		gateway.subscribe(t, "b")
+		wantBytes("at the first new filter", len("ZTOP1 FILTERS?#\n"))
+		for i := range 10 {
+			gateway.subscribe(t, fmt.Sprint(i)).Close()
+		}
+		wantBytes("afterwards", 0)
+	})
+}
+
+func TestALeafReachesASubscriptionThatIsNewerThanItsPreview(t *testing.T) {
+	withLeafPublisher(t, smallHold, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+		sub.subscribe(t, "other")
+		s := sub.subscribe(t, "door")
+		lan.Partition(sub.host)
+		time.AfterFunc(3*time.Second, lan.Heal)
+		pub.publish(t, "door", "open")
+		check.NoError(t, pub.Close(t.Context()))
+		wantMessages(t, s, "door=open")
 	})
 }
 

@@ -140,6 +140,7 @@ func (h history) compare(t *testing.T, received []zyre.Publication) {
 func TestALateAnswerSparesBystandersTheTraffic(t *testing.T) {
 	withLeafPublisher(t, zyre.Config{Discard: true}, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
 		sub.subscribe(t, "other")
+		sub.subscribe(t, "newer") // This withdraws its preview.
 		outsider := addTopicHost(lan, "outsider", zyre.Config{Discard: true})
 		toSub, toOutsider := sub.countReceived(), outsider.countReceived()
 		lan.Partition(pub.host)

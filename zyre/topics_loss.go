@@ -62,7 +62,7 @@ func (s *Subscription) reportGap(g *gap) bool {
 }
 
 // addLost adds the published messages that a peer may have missed to its Exit event, and returns the epoch of the
-// oldest one that was never sent, or noEpoch. It removes the peer at once, so that no message is queued for it
+// oldest one that was never sent, or noEpoch. It removes the peer immediately, so that no message is queued for it
 // without being counted. The caller must hold Node.mu.
 func (t *topicDriver) addLost(exit *Event) (unsentEpoch uint64) {
 	t.mu.Lock()

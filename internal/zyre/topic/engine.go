@@ -22,8 +22,8 @@ type Subscriber = any
 type Engine struct {
 	// HoldBytes is shared by the outboxes of the members that have not sent their filters.
 	HoldBytes int
-	// WatchesEarly makes the engine ask each member for its filters when it joins, so that a first publication does
-	// not depend on the members that are unreachable by then. Otherwise, the first call of Route starts that.
+	// WatchesEarly makes the engine send Watch to each member when it joins, so that a first publication does not depend
+	// on the members that are unreachable by then. Otherwise, it sends Peek then, and Watch from the first call of Route on.
 	WatchesEarly bool
 
 	local    Tree // its values are of type *localFilter
@@ -66,7 +66,7 @@ type peer struct {
 	account     *account  // nil unless it is a member
 	maxMessage  int       // the largest whisper that it accepts
 	knowsLabels bool      // it understands VALUE and NEWER, even if it has not sent a serial number yet
-	needsWatch  bool      // Watch has yet to be sent
+	needsWatch  bool      // Watch or Peek has yet to be sent
 	isAwaited   bool      // is in Engine.awaited; its outbox is unfiltered
 	dueAt       mono.Time // when an awaited peer becomes overdue
 	isOverdue   bool      // it is awaited, and its outbox is sent nevertheless
@@ -75,6 +75,7 @@ type peer struct {
 	outbox      outbox
 	lastSearch  uint64 // the search that found it last
 
+	preview        func(topic string) bool // reports whether it may want a topic while it is awaited; nil if it may want any
 	filters        filterSet
 	getsEverything bool // its filters were over a limit, and have been replaced with "#"
 
@@ -87,6 +88,8 @@ type peer struct {
 
 	// The peer as a publisher.
 	isWatcher    bool
+	hasPeeked    bool
+	hasPreview   bool // it relies on the answer to its Peek
 	hasSentGap   bool
 	wantsNumbers bool        // it understands lineNumber
 	firstSerial  uint64      // the serial number in the answer to its Watch
@@ -110,7 +113,7 @@ const (
 	noteOverworked  = "the nodes of one key or address search retained values too often, and have to wait"
 	noteUnreachable = "a subscriber's limits are too low for any topic message"
 	noteUnsent      = "could not send a topic message"
-	noteOverdue     = "a member of the topic group has not sent its filters, and is sent every message until it does"
+	noteOverdue     = "a member of the topic group has not sent its filters, and is sent every message that it may want until it does"
 	noteDismissed   = "a member of the topic group ignores the request for its filters, and is too slow for every message, so it is sent none"
 	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
@@ -138,9 +141,10 @@ func (e *Engine) Receive(from zre.ID, frames [][]byte, deliver func(*Route, Run)
 	switch string(frames[0]) {
 	case Watch:
 		e.watched(from, string(body) == watchNumbered)
+	case Peek:
+		e.peeked(e.peer(from))
 	case Filters:
-		// Filters count only if this node has asked for them.
-		if i, found := e.findPeer(from); found && e.peers[i].isMember() && e.watchesMembers() {
+		if i, found := e.findPeer(from); found && e.peers[i].isMember() {
 			e.filtersChanged(e.peers[i], body)
 		}
 	default:

@@ -132,6 +132,10 @@ func (e *Engine) applyLine(p *peer, line string) error {
 	}
 	kind, filter := line[:1], line[1:]
 	switch {
+	case kind == linePreview:
+		p.preview = parsePreview(filter)
+		e.routes.clear()
+	case !e.watchesMembers(): // Filters count only if this node has asked for them.
 	case kind == lineEnd && p.isAwaited:
 		e.answered(p)
 	case kind == lineRemove && p.filters.has(filter) && !p.getsEverything:
@@ -153,6 +157,15 @@ func (e *Engine) applyLine(p *peer, line string) error {
 		return e.subscribed(p, filter, serial)
 	}
 	return nil
+}
+
+// parsePreview returns the value for peer.preview. It ignores invalid filters.
+func parsePreview(text string) func(topic string) bool {
+	if len(text) >= filtersSize {
+		return nil
+	}
+	filters := strings.Split(strings.Clone(text), "\t")
+	return sieve(slices.DeleteFunc(filters, func(filter string) bool { return CheckFilter(filter) != nil }))
 }
 
 // subscribed adds a filter of p unless it is known, and records the request for its values.

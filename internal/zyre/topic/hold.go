@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A member is awaited from its JOIN until it has sent its filters. It is on every route, and its outbox
-// holds the messages, so that the answer can filter them.
+// A member is awaited from its JOIN until it has sent its filters. It is on every route that its preview allows, and its
+// outbox holds the messages, so that the answer can filter them.
 //
 // Silence does not show what a member wants, and memory is limited. So after answerTimeout, the member is
 // overdue, and counts as subscribed to "#" until it answers. It is then sent only what its link takes without

@@ -54,6 +54,8 @@ func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 		case !p.changes.isEmpty():
 			body, changes := p.changes.take(p.maxLines)
 			whispers = append(whispers, Whisper{To: p.id, Kind: Filters, Body: body, peer: p, changes: changes})
+		case p.needsWatch && !e.watchesMembers():
+			whispers = append(whispers, Whisper{To: p.id, Kind: Peek, peer: p})
 		case p.needsWatch:
 			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, Body: []byte(watchNumbered), peer: p})
 		case e.hasBatch(p):
@@ -77,6 +79,8 @@ func (e *Engine) Sent(now mono.Time, w *Whisper) {
 	p := w.peer
 	p.isBlocked = false
 	switch {
+	case w.Kind == Peek:
+		p.needsWatch = e.watchesMembers() // This node may have published since Outgoing.
 	case w.Kind == Watch:
 		p.needsWatch = false
 		p.dueAt = now.Add(answerTimeout)

@@ -30,6 +30,9 @@ func (e *Engine) Joined(id zre.ID, m Member) {
 	p.knowsLabels = m.KnowsLabels
 	if e.watchesMembers() {
 		e.watch(p)
+	} else if m.KnowsLabels {
+		p.needsWatch = true
+		e.markUnsent(p)
 	}
 }
 

@@ -27,7 +27,7 @@ type Route struct {
 	Retained bool
 
 	serials []uint64 // for each of Local, the serial number of its oldest matching filter
-	peers   []*peer  // those with a matching filter, and all awaited ones
+	peers   []*peer  // those with a matching filter, and the awaited ones that may have one
 }
 
 // routeCache makes the cost of a message independent of the number of subscriptions.
@@ -118,7 +118,7 @@ func (e *Engine) search(topic string) (*Route, error) {
 	}
 	addOnce(matching[*peer](&e.remote, topic))
 	r.Nodes = len(r.peers) + min(len(r.Local), 1)
-	addOnce(e.awaited)
+	addOnce(slices.DeleteFunc(slices.Clone(e.awaited), func(p *peer) bool { return p.preview != nil && !p.preview(topic) }))
 	e.routes.add(r)
 	return r, nil
 }

@@ -3,6 +3,8 @@ package topic
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/base/order"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
@@ -53,6 +55,10 @@ func (e *Engine) Subscribe(filter string, s Subscriber) error {
 	e.routes.clear()
 	e.incoming.clear()
 	for _, p := range e.peers {
+		if p.hasPreview && !p.isWatcher && !isKnown {
+			e.sendPreview(p, anyRest)
+			p.hasPreview = false
+		}
 		c := change{kind: p.additionKind(), filter: f, serial: e.serial}
 		if isKnown {
 			c.repeat = u
@@ -145,6 +151,29 @@ func (e *Engine) watched(from zre.ID, wantsNumbers bool) {
 		p.changes.add(change{kind: p.additionKind(), filter: f, serial: e.serial})
 	}
 	p.changes.add(change{kind: lineEnd})
+	e.markUnsent(p)
+}
+
+// peeked answers the first Peek of a session, unless the filters are too long for one message. Instead of sending each
+// change, which would wake a leaf, Subscribe replaces the preview with "#" at the first new filter.
+func (e *Engine) peeked(p *peer) {
+	if p.hasPeeked {
+		return
+	}
+	p.hasPeeked = true
+	var filters []string
+	for filter := range e.filters { // in any order
+		filters = append(filters, filter)
+	}
+	slices.Sort(filters)
+	if text := strings.Join(filters, "\t"); len(text) < filtersSize {
+		e.sendPreview(p, text)
+		p.hasPreview = true
+	}
+}
+
+func (e *Engine) sendPreview(p *peer, text string) {
+	p.changes.add(change{kind: linePreview, filter: &localFilter{text: text}})
 	e.markUnsent(p)
 }
 

@@ -12,6 +12,7 @@ const Prefix = "ZTOP1 "
 // The first frames of the messages. Every message has one more frame, its body.
 const (
 	Watch   = Prefix + "WATCH"   // asks for the receiver's filters, now and whenever they change
+	Peek    = Prefix + "PEEK"    // asks for a preview of them, which costs at most two messages in a session
 	Filters = Prefix + "FILTERS" // lines that add or remove filters of the sender
 	Pub     = Prefix + "PUB"     // records of published messages
 	Gap     = Prefix + "GAP"     // the publisher has dropped messages here; this package never does
@@ -19,10 +20,11 @@ const (
 
 // The lines of Filters begin with one of these.
 const (
-	lineAdd    = "+"
-	lineRemove = "-"
-	lineNumber = "*" // like lineAdd, but for every subscription, and with its serial number before the filter
-	lineEnd    = "." // all filters that existed at the time of Watch have been listed
+	lineAdd     = "+"
+	lineRemove  = "-"
+	lineNumber  = "*" // like lineAdd, but for every subscription, and with its serial number before the filter
+	lineEnd     = "." // all filters that existed at the time of Watch have been listed
+	linePreview = "?" // answers Peek with all filters, separated by tabs
 )
 
 // watchNumbered is the body of a Watch whose sender understands lineNumber.

@@ -136,6 +136,30 @@ func TestIdempotencyKeysWorkAcrossSites(t *testing.T) {
 	}
 }
 
+func TestAKeyDoesNotStayWithAStandbyAtAnotherSite(t *testing.T) {
+	t.Parallel()
+	var declined, runs atomic.Int32
+	exporter, importer := startOffices(t, startServer(t, 0), func(context.Context, *service.Request) ([]byte, error) {
+		declined.Add(1)
+		return nil, service.ErrBusy
+	})
+	holder := meshtest.Attach(t, zyretest.Start(t, zyre.Config{Discard: true}, exporter.node))
+	check.Must(holder.Serve("print", func(context.Context, *service.Request) ([]byte, error) {
+		runs.Add(1)
+		return nil, nil
+	}))
+	ctx := meshtest.Context(t)
+	check.Must(importer.Call(ctx, "print", nil)) // The bridge knows the holder now.
+	declined.Store(0)
+	runs.Store(0)
+	for i := 0; declined.Load() < 3; i++ {
+		for range 2 {
+			check.Must(importer.Call(ctx, "print", nil, service.Key(fmt.Sprintf("%016d", i)), service.NoWait()))
+		}
+		check.Equal(t, "runs", int(runs.Load()), i+1)
+	}
+}
+
 // cable is a dialer whose connection can be cut permanently.
 type cable struct {
 	mu   sync.Mutex

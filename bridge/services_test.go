@@ -122,8 +122,8 @@ func TestClosedBridgeLeavesItsNodeAsItWas(t *testing.T) {
 		if groups := node.Groups(); !slices.Equal(groups, []string{"MINE"}) {
 			t.Errorf("the node is in %q", groups)
 		}
-		if layers := hooks.LayersOf(node).Names(); len(layers) > 0 {
-			t.Errorf("the node has the layers %q", layers)
+		for _, l := range hooks.LayersOf(node).All() {
+			t.Errorf("the node has the layer %q", l.Name)
 		}
 	}
 }

@@ -115,7 +115,7 @@ func (b *Box) Receive(name string, h Handler) error {
 		return fmt.Errorf("letters for %s: the handler must not be nil", name)
 	}
 	deliver := func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) }
-	s, err := b.mesh.Serve(name, deliver, keysPerMember)
+	s, err := b.mesh.Serve(name, deliver, receivesLetters)
 	if err != nil {
 		return err
 	}
@@ -297,5 +297,5 @@ func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, an
 	return nil
 }
 
-// keysPerMember is a service.ServeOption that gives each member its own idempotency keys.
-func keysPerMember(s *service.Service) { hooks.Of(s).KeysPerMember = true }
+// receivesLetters is a service.ServeOption that sets hooks.Service.ReceivesLetters.
+func receivesLetters(s *service.Service) { hooks.Of(s).ReceivesLetters = true }

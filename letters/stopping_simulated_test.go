@@ -36,7 +36,7 @@ func TestEndpointsStayOpenWhileShutdownWaitsForALetter(t *testing.T) {
 		bob.handles("drive", func(ctx context.Context, _ *letters.Delivery) ([]byte, error) {
 			return nil, clock.Sleep(ctx, 20*time.Second)
 		})
-		bob.Mesh.Node().OnShutdown("map", func(context.Context) error { return nil })
+		bob.Mesh.Node().OnShutdown("HTTP", func(context.Context) error { return nil })
 		check.Must(bob.Mesh.Serve("halt", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 		ann.posts(letters.Letter{Service: "drive"})
 		time.Sleep(2 * time.Second)

@@ -3,6 +3,8 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -24,8 +26,10 @@ const (
 	lingerRoundTrips = 2
 	minLinger        = 10 * time.Millisecond
 	maxLinger        = 4 * time.Second
-	// memberLinger limits the wait for a peer that has only synchronized maps, or has not entered, and is unlikely to have a call in flight.
+	// memberLinger limits the wait for a peer that is unlikely to have a call in flight: it has only synchronized maps, or is still connecting.
 	memberLinger = time.Second
+	// exitReserve is the time before the deadline of Node.Shutdown that the wait leaves to the older layers and the node.
+	exitReserve = 1500 * time.Millisecond
 	// lateLinger limits the part of the wait that Node.Shutdown keeps after its context has ended.
 	lateLinger = 200 * time.Millisecond
 )
@@ -51,7 +55,7 @@ type lifecycle struct {
 	ownership ownership
 	draining  []*Service // closed services that still have calls
 	leftAt    time.Time  // when this node last left a group that callers use
-	// hasServedApplication means that a node that is still connecting may have a call for the application. Layers repeat theirs.
+	// hasServedApplication makes linger wait for nodes that are still connecting. Layers do not need that, because they retry their calls.
 	hasServedApplication bool
 	aborted              bool         // a call was aborted because the context of Close ended
 	changed              clock.Signal // broadcast when a condition of waitUntil may have changed
@@ -116,6 +120,7 @@ func (s *Service) drain() {
 	ending := []*Service{s}
 	if len(g.own) == 0 {
 		delete(m.services, g.name)
+		delete(m.details, detailKey{m.node.ID(), g.name})
 		m.engine.Left(m.node.ID(), g.name)
 		ending = append(ending, g.system...)
 	}
@@ -178,21 +183,20 @@ func (m *Mesh) Close(ctx context.Context) error {
 	m.mu.Lock()
 	first := m.phase == phaseOpen
 	m.phase = max(m.phase, phaseDraining)
-	var names []string
-	for name, g := range m.services {
-		names = append(names, name)
+	names := slices.Sorted(maps.Keys(m.services))
+	for _, g := range m.services {
 		for _, s := range slices.Clone(g.own) {
 			s.drain()
 		}
 	}
 	inCallback := m.callbacks[caller] != nil
 	m.mu.Unlock()
-	slices.Sort(names)
 	for _, name := range names {
 		_ = m.announce(name) // It fails only if the node has closed, which also ends its groups.
 	}
 	if first {
-		go m.shutDown()
+		deadline, _ := ctx.Deadline()
+		go m.shutDown(deadline)
 	}
 	if inCallback {
 		return nil
@@ -208,8 +212,8 @@ func (m *Mesh) Close(ctx context.Context) error {
 	return nil
 }
 
-// shutDown waits for the remaining work of a closed Mesh, and detaches it.
-func (m *Mesh) shutDown() {
+// shutDown waits for the remaining work of a closed Mesh, and detaches it. deadline is that of Close, or zero.
+func (m *Mesh) shutDown(deadline time.Time) {
 	m.do(func(e *engine.Engine, _ mono.Time) { e.Stop() })
 	m.waitUntil(m.sending, func() bool { return len(m.draining) == 0 })
 	m.mu.Lock()
@@ -219,7 +223,7 @@ func (m *Mesh) shutDown() {
 	m.announcing.Lock()
 	_ = m.setJoined(naming.KeysGroup, false) // It fails only if the node has closed, which also ends its groups.
 	m.announcing.Unlock()
-	m.linger()
+	m.linger(deadline)
 	if !m.flushed(m.sending, func(o *outbox) bool { return o.hasAnswer }) {
 		m.mu.Lock()
 		m.aborted = true
@@ -231,7 +235,7 @@ func (m *Mesh) shutDown() {
 	close(m.done)
 }
 
-// leaveStandIn stops receiving, and starts a standIn if a peer may still probe this node.
+// leaveStandIn stops receiving, and starts a stand-in if a peer may still probe this node.
 func (m *Mesh) leaveStandIn() {
 	m.mu.Lock()
 	mayBeProbed := m.pacer.MayBeProbed()
@@ -246,13 +250,17 @@ func (m *Mesh) leaveStandIn() {
 // They get BUSY, and go to other instances. Without an answer, they would be in doubt.
 //
 // go-zyre callers acknowledge the change. Third-party callers are given a few round trips.
-func (m *Mesh) linger() {
+func (m *Mesh) linger(deadline time.Time) {
 	m.mu.Lock()
 	left := m.leftAt
 	isStopping := m.isStopping
 	awaitsNewcomers := m.hasServedApplication
 	m.mu.Unlock()
-	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
+	limit := time.Until(left.Add(maxLinger))
+	if rest := time.Until(deadline); isStopping && !deadline.IsZero() {
+		limit = min(limit, max(rest-exitReserve, rest/2))
+	}
+	ctx, cancel := context.WithTimeout(m.ctx, limit)
 	defer cancel()
 	for awaitsNewcomers && ctx.Err() == nil && slices.ContainsFunc(hooks.Of(m.node).Discovery(false).Pending, isConnecting) {
 		_ = clock.Sleep(ctx, minLinger)
@@ -268,17 +276,19 @@ func (m *Mesh) linger() {
 		m.pacer.Sync(now)
 		m.performPacer()
 	})
+	probedAt := time.Now()
 	brief, cancelBrief := context.WithTimeout(ctx, memberLinger+trips)
 	defer cancelBrief()
-	m.waitUntil(brief, m.pacer.Synced)
-	hadTime := ctx.Err() == nil // Otherwise, even a healthy caller may not have answered yet.
+	m.waitUntil(brief, func() bool { return len(m.pacer.Unsynced(true)) == 0 })
 	var awaited []zyre.ID
 	m.waitUntil(ctx, func() bool {
-		awaited = m.pacer.UnsyncedCallers()
-		return len(awaited) == 0
+		awaited = m.pacer.Unsynced(false)
+		return !slices.ContainsFunc(awaited, func(id zyre.ID) bool { return m.silent[id] == nil }) // A silent one has already failed a PING.
 	})
+	hadTime := time.Since(probedAt) > trips+lateLinger // Otherwise, even a healthy caller may not have answered yet.
 	for _, id := range awaited {
 		if p, ok := m.node.Peer(id); ok && hadTime {
+			m.layer.Delay = fmt.Sprintf("the unresponsive caller %q", p.Name)
 			m.log.Load().Warn("closing was delayed by a recent caller that does not answer", "peer", p.Name)
 		}
 	}
@@ -292,10 +302,10 @@ func isConnecting(p hooks.Pending) bool {
 
 // forceClose cancels running calls, and waits until the Mesh is detached. It reports whether a call was aborted.
 func (m *Mesh) forceClose() (cut bool) {
-	m.abort(runningHandlers)
+	m.abort(false)
 	m.end()
 	// Responses that could not be sent in time are replaced by a FAIL, which also takes time to send.
-	giveUp := time.AfterFunc(closeGrace*4/5, func() { m.abort(allCalls) })
+	giveUp := time.AfterFunc(closeGrace*4/5, func() { m.abort(true) })
 	defer giveUp.Stop()
 	stop := time.AfterFunc(closeGrace, m.endSending)
 	defer stop.Stop()
@@ -305,20 +315,13 @@ func (m *Mesh) forceClose() (cut bool) {
 	return m.aborted
 }
 
-// abortScope selects which calls abort fails.
-type abortScope int
-
-const (
-	runningHandlers abortScope = iota
-	allCalls                   // also those whose answers are in progress
-)
-
-// abort fails calls of the services that are closed.
-func (m *Mesh) abort(scope abortScope) {
+// abort fails the running calls of the services that are closed. If withAnswers is true, it also fails those whose
+// responses are being sent.
+func (m *Mesh) abort(withAnswers bool) {
 	m.do(func(e *engine.Engine, _ mono.Time) {
 		failed := m.wakers.active
 		for _, s := range m.draining {
-			failed += e.Abort(s.offer, scope == allCalls)
+			failed += e.Abort(s.offer, withAnswers)
 		}
 		m.aborted = m.aborted || failed > 0
 	})

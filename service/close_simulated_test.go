@@ -259,7 +259,7 @@ func TestCloseDoesNotWaitForACallerWhoseMeshIsClosed(t *testing.T) {
 	}
 }
 
-func TestANodeCanGetANewMeshJustAsItStopsAnsweringProbes(t *testing.T) {
+func TestANodeThatAnswersProbesCanGetANewMesh(t *testing.T) {
 	simulate(t, zyretest.Link{Delay: ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "job", reverse)
 		mesh := ann.Mesh

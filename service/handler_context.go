@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 )
 
@@ -33,7 +34,9 @@ func (c *handlerContext) Err() error {
 	if c.standard != nil {
 		return c.standard.Err()
 	}
-	c.checkDeadline()
+	if c.err == nil && !c.deadline.IsZero() && time.Until(c.deadline) <= 0 { // There is no timer yet.
+		c.err = context.DeadlineExceeded
+	}
 	return c.err
 }
 
@@ -60,13 +63,6 @@ func (c *handlerContext) end(err error) {
 		c.standard.end(err)
 	} else if c.err == nil {
 		c.err = err
-	}
-}
-
-// checkDeadline does the work of the timer. The caller must hold mu.
-func (c *handlerContext) checkDeadline() {
-	if c.err == nil && !c.deadline.IsZero() && time.Until(c.deadline) <= 0 {
-		c.err = context.DeadlineExceeded
 	}
 }
 
@@ -125,12 +121,10 @@ func (t *trigger) Done() <-chan struct{} { return t.done }
 
 // Err implements context.Context.
 func (t *trigger) Err() error {
-	select {
-	case <-t.done:
+	if clock.IsClosed(t.done) {
 		return t.err
-	default:
-		return nil
 	}
+	return nil
 }
 
 // AfterFunc lets package context register the child without a goroutine.

@@ -72,11 +72,6 @@ func (m *Mesh) Instances(name string) []Instance {
 func (m *Mesh) instances(name string) []Instance {
 	m.mu.Lock()
 	known := m.engine.Instances(name)
-	for key := range m.details {
-		if _, there := known[key.peer]; key.service == name && !there {
-			delete(m.details, key)
-		}
-	}
 	m.mu.Unlock()
 	all := make([]Instance, 0, len(known))
 	for id, calls := range known {

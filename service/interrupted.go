@@ -53,7 +53,11 @@ func (x *execution) noteInterruption(cause failureCause) {
 
 	// Until Shutdown has passed the endpoint, it has closed only what was opened later.
 	wasOpenedLater := cause == layerClosed && m.isStopping && s.isOffered()
-	if wasOpenedLater && s.isApplication() && !m.hasExplainedOrder {
+	if !wasOpenedLater || !s.isApplication() {
+		return
+	}
+	s.seal(x.endedAt) // Further calls would fail too, whereas after a crash they would wait for the next instance.
+	if !m.hasExplainedOrder {
 		m.hasExplainedOrder = true
 		m.mu.Unlock()
 		defer m.mu.Lock()

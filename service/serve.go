@@ -211,7 +211,8 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 	s.offer.Ref = s
 	_, endpoint, _ := engine.Split(s.name)
 	s.offer.Unguarded = access.IsReservedService(s.name) || strings.HasPrefix(endpoint, "$")
-	s.offer.KeysPerMember = hooks.Of(s).KeysPerMember
+	s.offer.KeysPerMember = hooks.Of(s).ReceivesLetters
+	s.offer.IsRelayed = hooks.Of(s).Relayed
 	for _, endpoint := range s.also {
 		m.engine.Also(s.offer, g.name+"."+endpoint)
 	}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// isApplication reports whether the application offers the endpoint, as opposed to a layer. Those for letters count too.
+// isApplication reports whether the endpoint belongs to the application rather than a layer. That includes those of Box.Receive.
 func (s *Service) isApplication() bool {
 	switch s.name[:strings.Index(s.name, "/")+1] {
 	case naming.MapService, naming.LeaseService, naming.ChatService:
@@ -37,6 +38,7 @@ type shutdown struct {
 	stoppingAt        mono.Time
 	deadline          mono.Time  // when Shutdown will abort a layer, or mono.Never
 	reached           []*Service // the adjacent endpoints that it is waiting for, newest first
+	awaited           []*Service // the same, and those that receive letters: their running handlers keep the reached ones open
 	reachedAt         mono.Time
 	runsEnd           mono.Time // when the calls that it has found running there are interrupted; mono.Never afterwards
 	sealed            []*Service
@@ -77,7 +79,7 @@ func (s *Service) shutDown(ctx context.Context) error {
 		return s.Close(ctx)
 	}
 	m := s.mesh
-	m.beginShutdown(time.Time{}) // The first endpoint may be newer than the call of Shutdown.
+	m.beginShutdown(time.Time{}) // The first endpoint may have been opened after Shutdown began.
 	m.mu.Lock()
 	if err := s.shutdownErr; err != nil {
 		m.mu.Unlock()
@@ -112,6 +114,8 @@ func (m *Mesh) reach(newest *Service) (older []*Service) {
 		older = append(older, s)
 	}
 	m.reached = append([]*Service{newest}, older...)
+	// The calls of other endpoints do not count, because a layer that has yet to close may be what ends them.
+	m.awaited = slices.DeleteFunc(endpoints, func(s *Service) bool { return !slices.Contains(m.reached, s) && !hooks.Of(s).ReceivesLetters })
 	m.reachedAt = m.clock.Now()
 	m.runsEnd = m.reachedAt.Add(m.engine.DrainTimeout())
 	m.changed.Broadcast()
@@ -120,51 +124,48 @@ func (m *Mesh) reach(newest *Service) (older []*Service) {
 
 // sealInTime seals each endpoint of the application when that is due, until the Mesh ends.
 func (m *Mesh) sealInTime() {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
 	for {
 		m.mu.Lock()
 		changed := m.changed.Next()
 		now := m.clock.Now()
-		services, next := m.sealDue(now)
+		next := m.sealDue(now)
+		sealed := m.sealed
 		m.mu.Unlock()
-		for _, name := range services {
-			_ = m.announce(name) // It fails only if the node has closed, which also ends its groups.
+		for _, s := range sealed {
+			_ = m.announce(s.group.name) // It fails only if the node has closed, which also ends its groups.
 		}
-		timer.Reset(next.Sub(now))
 		select {
 		case <-changed:
-		case <-timer.C:
+		case <-time.After(next.Sub(now)):
 		case <-m.ctx.Done():
 			return
 		}
 	}
 }
 
-// sealDue seals the endpoints whose time has come. It returns their services, and when the next one is due. The
-// caller must hold mu.
-func (m *Mesh) sealDue(now mono.Time) (services []string, next mono.Time) {
-	next = m.interruptLateRuns(now)
+// sealDue seals the endpoints whose time has come, and returns when the next one is due. The caller must hold mu.
+func (m *Mesh) sealDue(now mono.Time) mono.Time {
+	next := m.interruptLateRuns(now)
 	endpoints := m.applicationEndpoints()
 	for _, s := range endpoints {
-		if s.isClosing {
-			continue
-		}
 		mayBeNeeded := slices.ContainsFunc(endpoints, func(other *Service) bool { return other != s && other.offer.HasMarkedRuns() })
-		if at := s.sealTime(now, s.lastChance(mayBeNeeded), endpoints); at > now {
+		if at := s.sealTime(now, s.lastChance(mayBeNeeded)); at > now {
 			next = next.Min(at)
-			continue
+		} else {
+			s.seal(now)
 		}
+	}
+	return next
+}
+
+// seal makes an endpoint refuse new and queued calls, unless they are nested. The caller must hold mu.
+func (s *Service) seal(now mono.Time) {
+	if m := s.mesh; !s.isClosing {
 		s.isClosing = true
 		m.sealed = append(m.sealed, s)
 		m.engine.Seal(now, s.offer)
-		services = append(services, s.group.name)
-	}
-	if len(services) > 0 {
 		m.perform()
 	}
-	slices.Sort(services)
-	return services, next
 }
 
 // interruptLateRuns cancels the calls that Shutdown has found running once their time is up, even if their endpoint is
@@ -174,7 +175,7 @@ func (m *Mesh) interruptLateRuns(now mono.Time) mono.Time {
 		return m.runsEnd
 	}
 	m.runsEnd = mono.Never
-	for _, s := range m.applicationEndpoints() {
+	for _, s := range m.awaited {
 		m.engine.InterruptMarkedRuns(s.offer)
 	}
 	m.perform()
@@ -182,17 +183,17 @@ func (m *Mesh) interruptLateRuns(now mono.Time) mono.Time {
 }
 
 // sealTime returns until when an endpoint accepts calls, unless the other endpoints finish theirs. The caller must hold mu.
-func (s *Service) sealTime(now, lastChance mono.Time, endpoints []*Service) mono.Time {
+func (s *Service) sealTime(now, lastChance mono.Time) mono.Time {
 	m := s.mesh
 	i := slices.Index(m.reached, s)
 	if i < 0 {
 		return lastChance
 	}
-	// It waits for the calls that Shutdown has found running anywhere, unless they hang, and for all calls of newer endpoints.
+	// It waits for the calls that Shutdown has found running, unless they hang, and for all calls of newer endpoints.
 	// If it also waited for later calls of older ones, two busy endpoints would keep each other open.
 	timeout := m.engine.DrainTimeout()
 	until := now
-	for _, other := range endpoints {
+	for _, other := range m.awaited {
 		isNewer := slices.Contains(m.reached[:i], other)
 		switch {
 		case other == s:
@@ -205,8 +206,8 @@ func (s *Service) sealTime(now, lastChance mono.Time, endpoints []*Service) mono
 	return until.Min(lastChance)
 }
 
-// lastChance returns from when a new call could not finish in time, judging by the earlier ones. The caller must
-// hold mu.
+// lastChance returns the time after which a new call would miss the deadline, estimated from earlier calls. The caller
+// must hold mu.
 func (s *Service) lastChance(mayBeNeeded bool) mono.Time {
 	deadline := s.mesh.deadline
 	if deadline == mono.Never {
@@ -247,8 +248,8 @@ func (m *Mesh) callsClosedEndpoint(req *engine.Request) bool {
 
 // applicationEndpoints returns the endpoints that the application offers. The caller must hold mu.
 func (m *Mesh) applicationEndpoints() (all []*Service) {
-	for _, g := range m.services {
-		for _, s := range g.own {
+	for _, name := range slices.Sorted(maps.Keys(m.services)) {
+		for _, s := range m.services[name].own {
 			if s.isApplication() {
 				all = append(all, s)
 			}

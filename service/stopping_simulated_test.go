@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -57,11 +59,12 @@ func TestTheOnlyInstanceClosesInTimeWhileAnotherLayerHangs(t *testing.T) {
 	})
 }
 
-func TestAnEndpointStaysOpenForTheCallsOfOneThatClosesMuchLater(t *testing.T) {
+func TestAnEndpointStaysOpenForACallThatBeginsDuringShutdown(t *testing.T) {
 	for takes, want := range map[string]time.Duration{"20s": 20 * time.Second, "1h": 31 * time.Second} {
 		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 			serve(t, bob.Mesh, "drive", answersAs("bob"))
-			bob.Mesh.Node().OnShutdown("map", func(context.Context) error { return nil })
+			layers := hooks.LayersOf(bob.Mesh.Node())
+			layers.Add(&hooks.Layer{Name: "map", Close: func(context.Context) error { return nil }, IsPassive: true})
 			serve(t, bob.Mesh, "halt", answersAs("bob"))
 			resultOf(ann, "drive", "")
 			bob.Mesh.Node().OnShutdown("a call begins meanwhile", func(ctx context.Context) error {
@@ -74,6 +77,46 @@ func TestAnEndpointStaysOpenForTheCallsOfOneThatClosesMuchLater(t *testing.T) {
 			check.Equal(t, "duration", time.Since(began).Round(time.Second), want)
 		})
 	}
+}
+
+func TestAFunctionBetweenTwoEndpointsEndsTheCallsOfTheOlderOne(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		stopped := make(chan struct{})
+		serve(t, bob.Mesh, "watch", func(context.Context, *service.Request) ([]byte, error) {
+			<-stopped
+			return []byte("stopped"), nil
+		})
+		bob.Mesh.Node().OnShutdown("watchers", func(context.Context) error {
+			close(stopped)
+			return nil
+		})
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		result := make(chan string, 1)
+		go func() { result <- resultOf(ann, "watch", "") }()
+		time.Sleep(2 * time.Second)
+		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 100*ms)))
+		check.Equal(t, "result", <-result, "stopped")
+	})
+}
+
+// A crash fails the running call too, but later ones wait for the next instance.
+func TestAnEndpointClosesWhenItsHandlerHasLostANewerLayer(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "fetch", func(context.Context, *service.Request) ([]byte, error) {
+			time.Sleep(2 * time.Second)
+			return nil, syscall.ECONNREFUSED
+		}, service.Parallel(1))
+		bob.Mesh.Node().OnShutdown("HTTP", untilDone)
+		time.Sleep(time.Second)
+		time.AfterFunc(time.Second, func() { bob.Mesh.Node().Shutdown(within(t, 20*time.Second)) })
+		time.AfterFunc(25*time.Second, func() { serve(t, cat.Mesh, "fetch", answersAs("cat")) })
+		var calls sync.WaitGroup
+		defer calls.Wait()
+		for _, want := range []string{fmt.Sprintf(`call of "fetch": %v (500)`, syscall.ECONNREFUSED), "cat", "cat", "cat"} {
+			calls.Go(func() { check.Equal(t, "result", resultOf(ann, "fetch", ""), want) })
+			time.Sleep(1500 * ms)
+		}
+	})
 }
 
 func TestAnEndpointStaysOpenForARunningCallWhileAnotherLayerHangs(t *testing.T) {
@@ -137,12 +180,38 @@ func TestAnEndpointThatIsOfferedDuringShutdownCloses(t *testing.T) {
 }
 
 func TestACallerThatIsSwitchedOffDoesNotFailShutdown(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+	const s = time.Second
+	for _, c := range []struct{ off, timeout, takes time.Duration }{
+		{timeout: 9 * s, takes: 5 * s},
+		{timeout: 3 * s, takes: 2500 * ms},
+		{off: 8 * s, timeout: 9 * s, takes: 2 * s}, // It has failed a PING.
+	} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			serve(t, bob.Mesh, "job", answersAs("bob"))
+			resultOf(ann, "job", "")
+			time.Sleep(10 * s)
+			ann.PowerOff()
+			time.Sleep(c.off)
+			began := time.Now()
+			check.NoError(t, bob.Mesh.Node().Shutdown(within(t, c.timeout)))
+			check.Equal(t, fmt.Sprintf("%+v", c), time.Since(began).Round(s/2), c.takes)
+		})
+	}
+}
+
+// This is why Shutdown waits for a caller that looks switched off.
+func TestACallThatAnOutageDelaysDuringShutdownFailsOver(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		hosts := meshtest.AddLinked(lan, zyretest.Link{}, "ann", "bob", "cat")
+		ann, bob, cat := hosts[0], hosts[1], hosts[2]
 		serve(t, bob.Mesh, "job", answersAs("bob"))
 		resultOf(ann, "job", "")
 		time.Sleep(10 * time.Second)
-		ann.PowerOff()
-		check.NoError(t, bob.Mesh.Node().Shutdown(within(t, 9*time.Second)))
+		lan.Partition(ann.Host)
+		time.AfterFunc(2500*ms, lan.Heal)
+		time.AfterFunc(10*time.Second, func() { serve(t, cat.Mesh, "job", answersAs("cat")) })
+		go bob.Mesh.Node().Shutdown(within(t, 9*time.Second))
+		check.Equal(t, "result", resultOf(ann, "job", ""), "cat")
 	})
 }
 
@@ -153,8 +222,8 @@ func TestShutdownNamesACallerThatIsSwitchedOff(t *testing.T) {
 		warnings int
 	}{
 		{10 * ms, "after services had used up the time", 0},
-		{3 * time.Second, "after services had used up the time", 1},
-		{4500 * ms, "before all peers had confirmed its exit", 1},
+		{600 * ms, `after waiting for the unresponsive caller "ann"`, 1},
+		{1500 * ms, `after waiting for the unresponsive caller "ann"`, 1},
 	} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			var log strings.Builder

@@ -85,18 +85,17 @@ func (m *Mesh) whisper(ctx context.Context, to zyre.ID, whispers [][]byte) (int,
 func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Duration) error {
 	wake := make(chan struct{}, 1)
 	t.Ref = wake
-	timer := time.AfterFunc(limit, func() { clock.Wake(wake) })
-	defer timer.Stop()
 	m.mu.Unlock()
 	defer m.mu.Lock()
 	select {
 	case <-wake:
-		return nil
+	case <-time.After(limit):
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-m.sending.Done():
 		return zyre.ErrClosed
 	}
+	return nil
 }
 
 // performPacer performs the effects of the pacer. The caller must hold mu.

@@ -124,7 +124,7 @@ type teardown struct {
 	done        chan struct{}
 	err         error // set before done is closed
 
-	delay string // describes what was in progress when the deadline passed
+	delay string // describes what has used up the time, for the error of Close
 }
 
 // start closes the layers and the node in the background. ctx is the result of cancelIfExpired for given.
@@ -217,10 +217,13 @@ func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
 		returned, err := awaitLayer(layerCtx, result, timeout)
 		if hadTime && ctx.Err() != nil {
 			name := l.Name
-			if l.IsEndpoint { // It also waits for the other endpoints. The errors name those that were busy.
+			if l.IsEndpoint { // Its Close also waits for the other endpoints, whose own errors identify the busy ones.
 				name = "running handlers"
 			}
 			s.delay = " after " + name + " had used up the time"
+		}
+		if returned && l.Delay != "" {
+			s.delay = " after waiting for " + l.Delay
 		}
 		if returned && errors.Is(err, context.Canceled) && context.Cause(layerCtx) == errGraceOver {
 			err = fmt.Errorf("%w: %w", err, errGraceOver)

@@ -19,6 +19,8 @@ type Layer struct {
 	// Stopping is called before Shutdown closes the first layer, with the time at which it will abort one, or the
 	// zero time. It is called again if the context of Shutdown is canceled. It may be nil.
 	Stopping func(deadline time.Time)
+	// Delay names a peer for which Close has waited in vain, or is empty. Read it only after Close has returned.
+	Delay string
 	// IsEndpoint marks an endpoint of the application.
 	IsEndpoint bool
 	// IsPassive marks a layer that handlers may use, and that runs no code of the application. It stays open for as
@@ -60,7 +62,7 @@ func (s *Layers) Top() *Layer { return s.Below(nil) }
 
 // Below returns the layer that closes after l, or nil. If l is nil, it returns the one that closes first.
 func (s *Layers) Below(l *Layer) *Layer {
-	older := s.all()
+	older := s.All()
 	if l != nil {
 		older = older[:max(slices.Index(older, l), 0)]
 	}
@@ -73,33 +75,22 @@ func (s *Layers) Below(l *Layer) *Layer {
 	return nil
 }
 
-// Names returns the names of all layers, oldest first.
-func (s *Layers) Names() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	names := make([]string, len(s.stack))
-	for i, l := range s.stack {
-		names[i] = l.Name
-	}
-	return names
-}
-
 // InCallback reports whether the calling goroutine runs a handler of any layer.
 func (s *Layers) InCallback() bool {
-	return slices.ContainsFunc(s.all(), func(l *Layer) bool { return l.InCallback != nil && l.InCallback() })
+	return slices.ContainsFunc(s.All(), func(l *Layer) bool { return l.InCallback != nil && l.InCallback() })
 }
 
 // Stopping calls the Stopping function of each layer.
 func (s *Layers) Stopping(deadline time.Time) {
-	for _, l := range s.all() {
+	for _, l := range s.All() {
 		if l.Stopping != nil {
 			l.Stopping(deadline)
 		}
 	}
 }
 
-// all returns a copy of the stack. A layer's functions take its lock, under which it may call Remove.
-func (s *Layers) all() []*Layer {
+// All returns a copy of the stack, oldest first. A layer's functions take its lock, under which it may call Remove.
+func (s *Layers) All() []*Layer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.stack)

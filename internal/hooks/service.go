@@ -22,9 +22,9 @@ type MeshOptions struct {
 
 // Service contains the hooks of a service.Service. A service.ServeOption sets them.
 type Service struct {
-	// KeysPerMember scopes idempotency keys to the calling member, so that one member cannot obtain
-	// or suppress the result of another member's call by reusing its key.
-	KeysPerMember bool
+	// ReceivesLetters scopes idempotency keys to the calling member, so that one member cannot obtain or suppress the
+	// result of another member's letter. During Node.Shutdown, all endpoints stay open for its running handlers.
+	ReceivesLetters bool
 	// Relayed marks an endpoint that a bridge offers on behalf of another site.
 	Relayed bool
 	// IsLayer marks a layer's endpoint that has no reserved name. The application's handlers may depend on it, so

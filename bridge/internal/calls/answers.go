@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/service/engine"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -65,9 +64,7 @@ func (e *Engine) Output(now mono.Time, r *Run, piece []byte) {
 }
 
 func (e *Engine) stopLingering(r *Run) {
-	if at := slices.Index(e.runs.lingering, r); at >= 0 {
-		e.runs.lingering = slices.Delete(e.runs.lingering, at, at+1)
-	}
+	e.runs.lingering = slices.DeleteFunc(e.runs.lingering, func(other *Run) bool { return other == r })
 }
 
 func (e *Engine) endLingering(now mono.Time) {
@@ -83,13 +80,21 @@ func (e *Engine) Finish(now mono.Time, r *Run, err error) {
 	if r.finished {
 		return
 	}
+	result := verdict(err, r.produced)
+	// The key stays with an instance that is only full, because other bridges would send a retry there.
+	isUnwanted := errors.Is(err, engine.ErrNoInstance) || errors.Is(err, engine.ErrDeclined)
+	if r.Key != "" && isUnwanted {
+		r.refusedBy = append(r.refusedBy, r.To)
+		r.To = e.instanceOfKey(r)
+		if errors.Is(result, engine.ErrBusy) && !r.To.IsZero() {
+			e.fx.Begin = append(e.fx.Begin, r)
+			return
+		}
+	}
 	e.stopLingering(r)
 	r.finished = true
 	r.progressAt = now
-	r.err = verdict(err, r.produced)
-	if r.Key != "" && errors.Is(err, engine.ErrNoInstance) { // Its instance has closed, and does not know the key.
-		e.keyInstances.add(now, r.Name, r.Key, zre.ID{})
-	}
+	r.err = result
 	r.endpoint.Time += now.Sub(r.began)
 	e.pump(now, r)
 }

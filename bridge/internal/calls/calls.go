@@ -190,7 +190,7 @@ func failureOf(m *Message) error {
 // checkCalls probes idle calls. The other bridge answers if it does not have the call, and the
 // server answers if that bridge is gone. This avoids having to guess a timeout.
 func (e *Engine) checkCalls(now mono.Time) {
-	silent := slices.DeleteFunc(e.sortedCalls(), func(c *Call) bool {
+	silent := slices.DeleteFunc(inOrder(e.calls), func(c *Call) bool {
 		return !c.route.isDirect() || now.Sub(c.progressAt) < pollInterval
 	})
 	slices.SortStableFunc(silent, func(a, b *Call) int { return cmp.Compare(a.checkedAt, b.checkedAt) })
@@ -210,7 +210,7 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 		return
 	}
 	c.service.missRoute(c.route.subject)
-	for _, other := range e.sortedCalls() {
+	for _, other := range inOrder(e.calls) {
 		// Later calls get their own response from the server.
 		if other.route == c.route && other.number <= c.checkedUpTo {
 			e.failInDoubt(now, other, inDoubt("the bridge of the other site is gone"))
@@ -262,12 +262,4 @@ func (e *Engine) end(now mono.Time, c *Call, answer []byte, err error) {
 	c.answer = answer
 	c.err = err
 	e.fx.Wake = append(e.fx.Wake, c.Ref)
-}
-
-func (e *Engine) sortedCalls() (all []*Call) {
-	for _, c := range e.calls { // in any order
-		all = append(all, c)
-	}
-	slices.SortFunc(all, func(a, b *Call) int { return cmp.Compare(a.number, b.number) })
-	return all
 }

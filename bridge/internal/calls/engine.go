@@ -201,7 +201,7 @@ func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 	}
 	e.fx.Publish = append(e.fx.Publish, e.stops...)
 	e.stops = nil
-	for _, r := range e.runs.sorted() {
+	for _, r := range inOrder(e.runs.all) {
 		e.pump(now, r)
 	}
 	for _, in := range e.imports {
@@ -214,12 +214,12 @@ func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 func (e *Engine) LinkDown(now mono.Time) {
 	e.link = false
 	e.shouts.Link(now, false)
-	for _, r := range e.runs.sorted() {
+	for _, r := range inOrder(e.runs.all) {
 		if r.sent > 0 {
 			e.abort(now, r, inDoubt("the other site lost its connection while sending the answer"))
 		}
 	}
-	for _, c := range e.sortedCalls() {
+	for _, c := range inOrder(e.calls) {
 		e.failInDoubt(now, c, inDoubt("the connection to the other site was lost"))
 	}
 	for _, in := range e.imports {
@@ -303,7 +303,7 @@ func (e *Engine) GiveUp(now mono.Time) { e.cancelStalled(now, now) }
 
 // cancelStalled cancels the calls that have made no progress since the given time.
 func (e *Engine) cancelStalled(now, since mono.Time) {
-	for _, r := range e.runs.sorted() {
+	for _, r := range inOrder(e.runs.all) {
 		if r.progressAt > since {
 			continue
 		}
@@ -313,7 +313,7 @@ func (e *Engine) cancelStalled(now, since mono.Time) {
 		e.abort(now, r, inDoubt("the bridge of the other site was closed"))
 		e.removeRun(r)
 	}
-	for _, c := range e.sortedCalls() {
+	for _, c := range inOrder(e.calls) {
 		if c.progressAt <= since {
 			e.failInDoubt(now, c, ErrBridgeClosed)
 		}

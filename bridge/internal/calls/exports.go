@@ -76,19 +76,17 @@ func (e *Engine) directSubject(name string) string {
 }
 
 func (e *Engine) export(name string) *export {
-	for _, x := range e.exports {
-		if x.name == name {
-			return x
-		}
-	}
-	return nil
+	return find(e.exports, func(x *export) bool { return x.name == name })
 }
 
 func (x *export) endpoint(name string) *Endpoint {
-	for _, p := range x.endpoints {
-		if p.Name == name {
-			return p
-		}
+	return find(x.endpoints, func(p *Endpoint) bool { return p.Name == name })
+}
+
+// find returns the first element that matches, or nil.
+func find[T any](all []*T, matches func(*T) bool) *T {
+	if i := slices.IndexFunc(all, matches); i >= 0 {
+		return all[i]
 	}
 	return nil
 }

@@ -44,12 +44,7 @@ type remote struct {
 }
 
 func (e *Engine) imported(name string) *imported {
-	for _, in := range e.imports {
-		if in.name == name {
-			return in
-		}
-	}
-	return nil
+	return find(e.imports, func(in *imported) bool { return in.name == name })
 }
 
 func (in *imported) forget() {

@@ -26,12 +26,7 @@ func (r *remote) route(name string) route {
 
 // choose returns a route that has not refused the call, and whether there is one.
 func (e *Engine) choose(c *Call) (route, bool) {
-	var remotes []*remote
-	for _, r := range c.service.remotes {
-		if r.subjects[c.Name] != "" {
-			remotes = append(remotes, r)
-		}
-	}
+	remotes := slices.DeleteFunc(slices.Clone(c.service.remotes), func(r *remote) bool { return r.subjects[c.Name] == "" })
 	if site := e.siteOfKey(c, remotes); site != "" {
 		remotes = slices.DeleteFunc(remotes, func(r *remote) bool { return r.route(c.Name).site != site })
 	}
@@ -93,24 +88,17 @@ func (in *imported) missRoute(subject string) {
 	}
 }
 
-// closeRoute stops the use of a direct subject until its bridge answers a request again.
-func (in *imported) closeRoute(subject string) {
-	for _, r := range in.remotes {
-		if r.direct == subject {
-			r.direct = ""
-		}
-	}
-}
-
 // Denied records that the server does not allow this bridge to publish on a subject.
 func (e *Engine) Denied(now mono.Time, subject string) {
 	for _, in := range e.imports {
-		if slices.ContainsFunc(in.remotes, func(r *remote) bool { return r.direct == subject }) {
-			in.indirect = true
-			in.closeRoute(subject)
+		for _, r := range in.remotes {
+			if r.direct == subject {
+				in.indirect = true
+				r.direct = ""
+			}
 		}
 	}
-	for _, c := range e.sortedCalls() {
+	for _, c := range inOrder(e.calls) {
 		if c.route.subject == subject {
 			e.end(now, c, nil, inDoubt("the NATS server does not allow the bridge to publish on "+subject))
 		}

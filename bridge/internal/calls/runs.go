@@ -37,12 +37,13 @@ type Run struct {
 
 	TimedOut bool // It is canceled because its caller has timed out.
 
-	number   uint64
-	id       string // "" if the caller is a NATS program
-	reply    string
-	direct   bool // It came on the direct subject, so its caller understands CHECK.
-	service  string
-	endpoint *Endpoint
+	number    uint64
+	id        string // "" if the caller is a NATS program
+	reply     string
+	direct    bool // It came on the direct subject, so its caller understands CHECK.
+	service   string
+	endpoint  *Endpoint
+	refusedBy []zre.ID // the instances that do not know its key, and have declined it or closed
 
 	began, progressAt, checkedAt mono.Time
 
@@ -69,11 +70,15 @@ func newRuns() runs {
 	return runs{all: map[uint64]*Run{}, byID: map[string]*Run{}, bySite: map[string]int{}, byService: map[string]int{}}
 }
 
-func (rs *runs) sorted() (all []*Run) {
-	for _, r := range rs.all { // in any order
-		all = append(all, r)
+// inOrder returns the runs or calls of a map, sorted by their numbers.
+func inOrder[T any](byNumber map[uint64]T) (all []T) {
+	var numbers []uint64
+	for number := range byNumber { // in any order
+		numbers = append(numbers, number)
 	}
-	slices.SortFunc(all, func(a, b *Run) int { return cmp.Compare(a.number, b.number) })
+	for _, number := range slices.Sorted(slices.Values(numbers)) {
+		all = append(all, byNumber[number])
+	}
 	return all
 }
 
@@ -124,8 +129,7 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 	if err := r.readHeaders(m); err != nil {
 		return &engine.Failure{Code: engine.CodeNoName, Text: err.Error()}
 	}
-	instances := e.mesh.instances(x.name)
-	if !e.forwardsCalls() || len(instances) == 0 || len(x.endpoints) == 0 {
+	if !e.wantsExport(x) || len(x.endpoints) == 0 {
 		return engine.ErrBusy
 	}
 	service, endpoint, ok := splitName(r.Name)
@@ -138,16 +142,20 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 		return engine.ErrBusy
 	}
 	if r.Key != "" {
-		r.To = e.instanceOfKey(r, instances)
+		r.To = e.instanceOfKey(r)
 	}
 	return nil
 }
 
-// instanceOfKey returns the instance that previously received a run's idempotency key, if it still
-// offers the service or answers its keys. A new key avoids the instances that are stopping.
-func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
+// instanceOfKey returns the instance that previously received a run's idempotency key, if it still offers the service
+// or answers its keys. Otherwise, it chooses one, and avoids those that are stopping. It returns zero if all have
+// refused the run.
+func (e *Engine) instanceOfKey(r *Run) zre.ID {
+	hasRefused := func(id zre.ID) bool { return slices.Contains(r.refusedBy, id) }
+	instances := slices.DeleteFunc(e.mesh.instances(r.service), hasRefused)
 	id, _ := e.keyInstances.find(r.Name, r.Key)
-	if !slices.Contains(instances, id) && !e.mesh.answersKeys[id] {
+	mayKnowKey := slices.Contains(instances, id) || e.mesh.answersKeys[id]
+	if !mayKnowKey || hasRefused(id) {
 		staying := slices.DeleteFunc(slices.Clone(instances), func(id zre.ID) bool { return e.mesh.stopping[id] })
 		if len(staying) > 0 {
 			instances = staying
@@ -218,7 +226,7 @@ func (e *Engine) control(now mono.Time, m *Message) error {
 // to finish, because its caller may retry the call.
 func (e *Engine) checkRuns(now mono.Time) {
 	var silent []*Run
-	for _, r := range e.runs.sorted() {
+	for _, r := range inOrder(e.runs.all) {
 		needsCaller := r.Key == "" || r.finished
 		switch {
 		case r.finished && now.Sub(r.began) >= r.Timeout:

@@ -257,6 +257,8 @@ func errorOf(line *enginetest.Line) error {
 		return nil
 	case "busy":
 		return engine.ErrBusy
+	case "declined":
+		return engine.ErrDeclined
 	case "nobody":
 		return engine.ErrNoInstance
 	case "late":

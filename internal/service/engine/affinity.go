@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// RetryLine marks a call that was sent to an instance only because that may know its key. If it does not, it refuses
-// the call instead of queuing it.
+// RetryLine marks a call that was sent to an instance only because the instance may know its key. If the key is unknown,
+// the instance refuses the call instead of queuing it.
 const RetryLine = "zsv-retry"
 
 // keyAffinities remembers which instance received each of this node's idempotency keys. Instances

@@ -104,7 +104,11 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		return nil, false, false
 	case a.run.failure == Busy:
 		a.outcome = ErrBusy
-		return encode("BUSY", nil, refusalWords(a.run.Key, a.id)...), true, false
+		words := refusalWords(a.run.Offer, a.run.Key, a.id)
+		if len(words) > 1 {
+			words = append(words, declinedWord)
+		}
+		return encode("BUSY", nil, words...), true, false
 	case a.run.failure != nil:
 		f := a.run.failure
 		a.outcome = f

@@ -96,7 +96,7 @@ func (e *Engine) pick(now mono.Time, c *Call) (chosen *instance, occupied []*ins
 		isAddressed := to.IsZero() || to == in.id
 		switch {
 		case !isAddressed || c.rulesOut(in):
-		case slices.Contains(c.busy, in.id), !in.admits(c) && to == c.req.To: // A call that follows its key may need no slot.
+		case slices.Contains(c.busy, in.id), !in.admits(c) && to == c.req.To: // A retry with a known key needs no slot.
 			ch.occupied = append(ch.occupied, in)
 		default:
 			ch.free = append(ch.free, in)

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"container/list"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -40,7 +41,8 @@ type Call struct {
 	timedOut bool // its caller has given up because of req.Timeout
 	err      error
 
-	isKeyUnknown bool // a node that no longer offers the service has reported that
+	isKeyUnknown bool // a former instance has reported that it does not know the key
+	isDeclined   bool // a handler has refused it, and its instance does not know the key
 
 	attempt // the current or last one
 	hedging
@@ -355,7 +357,7 @@ func (e *Engine) end(c *Call, err error) {
 
 // deniesRun reports whether err guarantees that the call has not run.
 func deniesRun(err error) bool {
-	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
+	return errors.Is(err, ErrBusy) || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
 // instanceExited records that no answer will come. Whether the call may have run is decided at the

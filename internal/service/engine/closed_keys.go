@@ -14,6 +14,9 @@ import (
 // unknownKeyWord ends the refusal of a call with a key, if the instance is neither running that key nor has its response.
 const unknownKeyWord = "unknown-key"
 
+// declinedWord follows unknownKeyWord if the handler has refused the call.
+const declinedWord = "declined"
+
 // HasKeys reports whether this node is running a call of a service that has a key, or has stored its response.
 func (e *Engine) HasKeys(service string) bool {
 	for _, r := range e.keys { // in any order
@@ -40,9 +43,9 @@ func (e *Engine) knownRun(o *Offer, name, key string, caller *peer) *Run {
 	return nil
 }
 
-// refusalWords returns the arguments of a refusal by an instance that does not know the call's key.
-func refusalWords(key string, words ...string) []string {
-	if key != "" {
+// refusalWords returns the arguments of a refusal by an instance that does not know the call's key. o may be nil.
+func refusalWords(o *Offer, key string, words ...string) []string {
+	if key != "" && (o == nil || !o.IsRelayed) {
 		return append(words, unknownKeyWord)
 	}
 	return words
@@ -79,6 +82,7 @@ func (e *Engine) missedKey(c *Call, m *wire.Message) bool {
 	if c.req.Key == "" || c.pace.parts || !slices.Contains([]string{m.Word(1), m.Word(3)}, unknownKeyWord) {
 		return false
 	}
+	c.isDeclined = m.Word(2) == declinedWord
 	if known := e.affinities.of(c); known != nil && known.lastID == c.id { // The instance may accept a later attempt.
 		e.affinities.forget(known.key)
 	}

@@ -18,7 +18,6 @@ const (
 
 // pace holds a caller's measurements of an answer, which adapt its credit to the link.
 type pace struct {
-	sent       mono.Time     // when the CALL was sent
 	progressAt mono.Time     // when the last PART arrived
 	rtt        time.Duration // from the CALL to the first PART, so at least a round trip
 	granted    mono.Time     // time of the last MORE, or of the first PART
@@ -36,19 +35,19 @@ func (c *Call) Moved() mono.Time {
 	return at
 }
 
-func (p *pace) arrived(now mono.Time) {
+func (p *pace) arrived(now, sentAt mono.Time) {
 	p.progressAt = now
 	if !p.parts {
 		p.parts = true
-		p.rtt = now.Sub(p.sent)
+		p.rtt = now.Sub(sentAt)
 		p.granted = now
 	}
 }
 
 // open grants a call its initial credit. Even if other calls have used up the peer's limit, it gets
 // enough for one PART, so idle or unread calls cannot block others.
-func (e *Engine) open(now mono.Time, c *Call) {
-	c.pace = pace{sent: now}
+func (e *Engine) open(c *Call) {
+	c.pace = pace{}
 	c.window = min(partSize, e.cfg.Limits.Credit)
 	c.share = 0
 	c.taken = 0

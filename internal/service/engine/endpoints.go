@@ -42,7 +42,7 @@ func isNoEndpoint(err error) bool {
 
 // refuseMissing refuses a call of an endpoint that this node's instance lacks, and returns the reason.
 func (e *Engine) refuseMissing(from zre.ID, id, key string) error {
-	e.reply(from, "FAIL", noEndpointText, refusalWords(key, id, strconv.Itoa(CodeNoEndpoint), notRunWord)...)
+	e.reply(from, "FAIL", noEndpointText, refusalWords(nil, key, id, strconv.Itoa(CodeNoEndpoint), notRunWord)...)
 	return noEndpoint()
 }
 

@@ -13,6 +13,8 @@ var (
 	ErrNoInstance = errors.New("no peer offers this service")
 	// ErrBusy means that every instance is at capacity. The call did not run.
 	ErrBusy = errors.New("all instances are busy")
+	// ErrDeclined is the ErrBusy of a call with a key and NoWait that a handler has refused, as that of a standby does.
+	ErrDeclined = fmt.Errorf("%w", ErrBusy)
 	// ErrInDoubt means that the call was sent and its answer is unknown: it may have run.
 	ErrInDoubt = errors.New("no answer: the call may have run")
 	// ErrCanceled means that the caller no longer waits for the answer.

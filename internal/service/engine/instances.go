@@ -170,7 +170,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	isRetry := known != nil && known.instance == in.id && c.peer.calls[known.lastID] == nil // It could overtake one in flight.
 	c.peer.calls[c.id] = c
 	e.affinities.sent(c, e.cfg.Limits.Keys)
-	e.open(now, c)
+	e.open(c)
 	b := e.spare.buffer(70 + len(c.id) + len(c.req.Name) + len(c.req.Key) + len(c.req.Lines) + len(c.req.Body))
 	b = wire.AppendFirst(b, Magic, "CALL", c.id, c.req.Name)
 	if c.req.Timeout > 0 {
@@ -202,6 +202,8 @@ func (e *Engine) awaitInstance(now mono.Time, c *Call, occupied []*instance) {
 			e.backOff(now, c)
 		}
 	case e.recordDenial(now, c):
+	case isBusy && c.req.NoWait && c.isDeclined:
+		e.end(c, ErrDeclined)
 	case isBusy && c.req.NoWait:
 		e.end(c, ErrBusy)
 	case isBusy:

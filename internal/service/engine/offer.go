@@ -14,6 +14,7 @@ type Offer struct {
 	Ref  any    // for the driver's use
 
 	KeysPerMember bool // idempotency keys are scoped to the calling member
+	IsRelayed     bool // it forwards calls to another site, which may know keys that this node does not
 	// Unguarded means that calls need no permission, so no key or address may take all handlers. Set
 	// it before the first call.
 	Unguarded bool
@@ -71,9 +72,7 @@ func (o *Offer) removeAnswer(a *Answer) {
 
 // answersByAge returns a copy of answers, oldest first.
 func (o *Offer) answersByAge() []*Answer {
-	all := slices.Clone(o.answers)
-	slices.SortFunc(all, func(a, b *Answer) int { return cmp.Compare(a.number, b.number) })
-	return all
+	return slices.SortedFunc(slices.Values(o.answers), func(a, b *Answer) int { return cmp.Compare(a.number, b.number) })
 }
 
 // Also offers an endpoint under another name too: all its names share one queue. It returns false

@@ -62,7 +62,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 			c = e.commit(c)
 		}
 		c.creditLeft -= int64(size)
-		c.pace.arrived(now)
+		c.pace.arrived(now, c.sentAt)
 		e.take(c, m.Body, size)
 	case "DONE":
 		c = e.commit(c)

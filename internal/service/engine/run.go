@@ -113,10 +113,10 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	case o == nil && e.offersAny(service) && !e.peer(e.cfg.ID).isStopping: // Otherwise, the next instance may have it.
 		return e.refuseMissing(from, id, key)
 	case o == nil:
-		e.reply(from, "BUSY", "", refusalWords(key, id)...)
+		e.reply(from, "BUSY", "", refusalWords(o, key, id)...)
 		return ErrNoInstance
 	case r == nil && (e.isClosedTo(o, from, id) || !o.hasSlotFor(p)):
-		e.reply(from, "BUSY", "", refusalWords(key, id)...)
+		e.reply(from, "BUSY", "", refusalWords(o, key, id)...)
 		return ErrBusy
 	case r != nil && len(r.answers) > 0 && !o.hasSlotFor(p): // One answer for each known key needs no slot.
 		e.reply(from, "BUSY", "", id)
@@ -134,7 +134,7 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 		_, isRetry := m.Line(RetryLine)
 		mayQueue := !isRetry && e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
 		if !mayStart && !mayQueue {
-			e.reply(from, "BUSY", "", refusalWords(key, id)...)
+			e.reply(from, "BUSY", "", refusalWords(o, key, id)...)
 			return ErrBusy
 		}
 		r = e.newRun(o, name, p, key, m)

@@ -30,8 +30,8 @@ import (
 
 // isRegistered reports whether Shutdown would close the instance.
 func (tr *trial) isRegistered() bool {
-	return slices.ContainsFunc(hooks.LayersOf(tr.node).Names(), func(name string) bool {
-		return strings.HasPrefix(name, tr.layer)
+	return slices.ContainsFunc(hooks.LayersOf(tr.node).All(), func(l *hooks.Layer) bool {
+		return strings.HasPrefix(l.Name, tr.layer)
 	})
 }
 

@@ -34,8 +34,8 @@ const (
 	Line = "zsv-pieces"
 	// Small is the size in bytes up to which a request or a whole answer needs no Transfer.
 	Small = 2 << 10
-	// RecentTime is how long after its last call a peer is expected to make another one.
-	RecentTime = time.Minute
+	// recentTime is how long after its last call a peer is expected to make another one.
+	recentTime = time.Minute
 	// ProbeStart begins the message of every probe.
 	ProbeStart = engine.Magic + " CALL " + probePrefix
 
@@ -66,7 +66,7 @@ type Effects struct {
 	Replies  []engine.Message // short messages, sent without waiting
 	Wake     []*Transfer      // call Next again
 	Failures []engine.Message // for the engine, as if Peer had sent them
-	Synced   bool             // call Synced again
+	Synced   bool             // call Unsynced again
 }
 
 // support records whether a peer accepts chunked messages.
@@ -189,7 +189,7 @@ func (e *Pacer) ping(p *peer, service string) {
 // Sync probes the peers that have called recently. When one has answered, it has read all that
 // this node sent before, and its earlier calls have arrived.
 func (e *Pacer) Sync(now mono.Time) {
-	isRecent := func(at mono.Time) bool { return at != 0 && now.Sub(at) < RecentTime }
+	isRecent := func(at mono.Time) bool { return at != 0 && now.Sub(at) < recentTime }
 	for _, p := range e.peers { // in any order
 		if p.support == acceptsPieces && isRecent(p.called) {
 			p.isOnlyMember = !isRecent(p.calledOther)
@@ -199,20 +199,11 @@ func (e *Pacer) Sync(now mono.Time) {
 	}
 }
 
-// Synced reports whether all peers that Sync has probed have answered or exited.
-func (e *Pacer) Synced() bool {
+// Unsynced returns the peers that Sync has probed, and that have neither answered nor exited. Those that have only
+// synchronized maps are included only if withMembers is true.
+func (e *Pacer) Unsynced(withMembers bool) (ids []zre.ID) {
 	for _, p := range e.peers { // in any order
-		if p.syncing {
-			return false
-		}
-	}
-	return true
-}
-
-// UnsyncedCallers returns the peers that Synced waits for, except for those that have only synchronized maps.
-func (e *Pacer) UnsyncedCallers() (ids []zre.ID) {
-	for _, p := range e.peers { // in any order
-		if p.syncing && !p.isOnlyMember {
+		if p.syncing && (withMembers || !p.isOnlyMember) {
 			ids = append(ids, p.id)
 		}
 	}

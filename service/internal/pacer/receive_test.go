@@ -77,7 +77,7 @@ func TestSyncProbesRecentCallers(t *testing.T) {
 		receive(e, c.at, "CALL "+c.call+" s\n\n")
 		e.Effects()
 		e.Sync(c.now)
-		check.Equal(t, fmt.Sprint("case ", i), [2]bool{!e.Synced(), len(e.Effects().Replies) == 1}, [2]bool{c.probed, c.probed})
+		check.Equal(t, fmt.Sprint("case ", i), [2]bool{len(e.Unsynced(true)) > 0, len(e.Effects().Replies) == 1}, [2]bool{c.probed, c.probed})
 	}
 }
 
@@ -89,7 +89,7 @@ func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 		e.Sync(0)
 		receive(e, 0, "SEEN 1 0\n\n")
 		receive(e, 0, "SEEN 0 1\n\n")
-		check.Equal(t, "before", e.Synced() || e.Effects().Synced, false)
+		check.Equal(t, "before", len(e.Unsynced(true)) == 0 || e.Effects().Synced, false)
 		if exits {
 			e.Exited(bob)
 		} else {
@@ -97,7 +97,7 @@ func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 		}
 		e.Entered(zre.ID{2}, "")
 		e.Exited(zre.ID{2})
-		check.Equal(t, "after", e.Synced() && e.Effects().Synced, true)
+		check.Equal(t, "after", len(e.Unsynced(true)) == 0 && e.Effects().Synced, true)
 	}
 }
 
@@ -203,7 +203,7 @@ func TestSyncTellsTheMembersOfAMapFromCallers(t *testing.T) {
 		receive(e, 0, "CALL c "+name+"\n\n")
 		receive(e, 0, "CALL d map/a.sync\n\n")
 		e.Sync(0)
-		check.Equal(t, name+": synced", len(e.UnsyncedCallers()) == 0, isMember)
+		check.Equal(t, name+": synced", len(e.Unsynced(false)) == 0, isMember)
 		check.Equal(t, name+": upkeep", e.Effects().Replies[0].IsUpkeep, true)
 	}
 }

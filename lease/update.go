@@ -206,6 +206,8 @@ func (w *recordWriter) call(ask record.Ask) (response record.Change, err error) 
 		service.To(ask.Voter), service.ToKey(key), service.NoWait(), service.Patience(recordTimeout))
 	if failure, hasFailed := errors.AsType[*service.Failure](err); hasFailed && failure.Code == codeNoEndpoint {
 		return response, errors.New("it cannot store records: upgrade it")
+	} else if hasFailed && failure.Code == machine.CodeDenied { // An old voter checks the rules for an unknown endpoint.
+		return response, fmt.Errorf("%w; if the rules let this member hold the lease, upgrade that voter", err)
 	}
 	if err != nil {
 		return response, err

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -95,5 +97,27 @@ func TestTheJournalIsLimitedByTheContent(t *testing.T) {
 		if len(h.journal) > 2*h.Size() {
 			t.Fatalf("the journal has %d bytes, and the content %d", len(h.journal), h.Size())
 		}
+	}
+}
+
+func TestALargeChangeIsRepeatedSlowly(t *testing.T) {
+	id, now, sent := zre.ID{1}, mono.Time(0), 0
+	h, c := NewHolder(Ballot{1, 1}, id, []zre.ID{id}), new(Copy)
+	for fx := h.Tick(now); now < mono.Time(10*time.Minute); {
+		switch {
+		case h.IsConfirmed(0) && h.Size() == 0:
+			h.Commit(now, AppendLine(nil, "a", strings.Repeat("x", 2<<20)))
+		case len(fx.Asks) == 0:
+			now = h.Next()
+			fx = h.Tick(now)
+		case fx.Asks[0].Verb == Put:
+			sent += len(fx.Asks[0].Change.Lines)
+			fx = h.Failed(now, id, "full")
+		default:
+			fx = h.Answered(now, id, serve(c, fx.Asks[0]))
+		}
+	}
+	if rate := sent / 600; rate > retryRate || rate < retryRate/2 {
+		t.Errorf("%d bytes per second", rate)
 	}
 }

@@ -16,6 +16,8 @@ const (
 	probeInterval = 2 * time.Second
 	// warnAfter is how long a voter's requests must fail before that is reported.
 	warnAfter = 3 * time.Second
+	// retryRate limits the bytes per second that are sent to a voter that keeps refusing them.
+	retryRate = 256 << 10
 	// maxEpochLead limits how far a later term's epoch can be ahead. Candidates ignore higher ones, so a fence
 	// beyond it would end every term.
 	maxEpochLead = 500_000_000
@@ -71,10 +73,11 @@ type voter struct {
 	version   Version // valid if isOpen
 	confirmed uint64  // the number of the last transaction that it has confirmed
 
-	asking  Verb      // the request in flight, or ""
-	putting uint64    // the last transaction that a Put in flight covers
-	puts    Version   // the version that it creates
-	due     mono.Time // when to retry or probe
+	asking   Verb      // the request in flight, or ""
+	putting  uint64    // the last transaction that a Put in flight covers
+	expected Version   // what its response must have, except for Open
+	sent     int       // the size of its lines
+	due      mono.Time // when to retry or probe
 
 	trouble    string    // why its last request has failed, if it has not confirmed anything since
 	since      mono.Time // when its requests began to fail
@@ -124,7 +127,7 @@ func (h *Holder) Answered(now mono.Time, id zre.ID, response Change) Effects {
 	case fence != h.ballot:
 		h.isFenced = true
 		return Effects{IsFenced: true}
-	case v.asking == Put && response.To != v.puts:
+	case v.asking != Open && response.To != v.expected:
 		return h.Failed(now, id, "its copy has an unexpected version")
 	}
 	var fx Effects
@@ -183,7 +186,9 @@ func (h *Holder) Failed(now mono.Time, id zre.ID, trouble string) (fx Effects) {
 	v.trouble = trouble
 	v.isOpen = false
 	v.asking = ""
-	v.delay = retryBackoff.Next(v.delay)
+	policy := retryBackoff
+	policy.Max += time.Duration(v.sent) * time.Second / retryRate
+	v.delay = policy.Next(v.delay)
 	v.due = now.Add(v.delay)
 	return h.ask(now, fx)
 }
@@ -214,14 +219,16 @@ func (h *Holder) ask(now mono.Time, fx Effects) Effects {
 			v.asking = Open
 		case v == source:
 			v.asking = Read
+			v.expected = v.version
 		case v.isOpen && h.isLoaded && (v.confirmed < h.committed || now >= v.due):
 			request = h.changeFrom(v.version)
 			v.asking = Put
 			v.putting = h.committed
-			v.puts = request.To
+			v.expected = request.To
 		default:
 			continue
 		}
+		v.sent = len(request.Lines)
 		fx.Asks = append(fx.Asks, Ask{v.id, v.asking, request})
 	}
 	return fx

@@ -54,7 +54,8 @@ type File struct {
 func Open(path string, log *slog.Logger) (_ *File, err error) {
 	f := &File{path: path, log: log}
 	f.Room = f.roomOnDisk
-	f.copy, f.end, err = read(path)
+	var last tail
+	f.copy, last, err = read(path)
 	switch {
 	case disk.MayCreate(path, err):
 		f.copy = new(record.Copy)
@@ -65,23 +66,22 @@ func Open(path string, log *slog.Logger) (_ *File, err error) {
 	case err != nil:
 		return nil, err
 	default:
-		if f.resume() != nil { // The first request rewrites the file, and reports any error.
+		if f.resume(last) != nil { // The first request rewrites the file, and reports any error.
 			_ = f.Close()
 		}
 	}
 	return f, nil
 }
 
-// resume opens the file for further frames. An earlier process may have been killed during a write, or before its flush.
-func (f *File) resume() (err error) {
+// resume opens the file for further frames. The last write of an earlier process may be torn, or only in the cache,
+// even if that counts as flushed after an error.
+func (f *File) resume(last tail) (err error) {
 	f.file, err = disk.OpenFile(disk.OS, f.path, os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
-	size, err := f.file.Seek(0, io.SeekEnd)
-	if err == nil {
-		_, err = f.file.WriteAt(make([]byte, max(0, size-f.end)), f.end)
-	}
+	f.end = last.end
+	_, err = f.file.WriteAt(last.data, last.start)
 	return cmp.Or(err, disk.Flush(f.file), disk.FlushName(f.path), f.stat())
 }
 
@@ -125,11 +125,20 @@ func (f *File) save(change *record.Change) error {
 	if change != nil {
 		frame = appendfile.AppendFrame(nil, change.Append)
 	}
-	write, err := f.choose(int64(len(frame)))
-	if err != nil {
-		return err
+	kept := f.copy // what a rewritten file needs before the frame
+	if change != nil && change.From.IsBlank() {
+		kept = new(record.Copy)
 	}
-	if err := write(frame); err != nil {
+	appends, err := f.choose(int64(kept.Size()), int64(len(frame)))
+	switch {
+	case err != nil:
+		return err
+	case appends:
+		err = f.append(frame)
+	default:
+		err = f.rewrite(kept, frame)
+	}
+	if err != nil {
 		_ = f.Close() // Its content is unknown now.
 		f.failure = disk.Explain(f.path, err)
 		f.delay = rewriteBackoff.Next(f.delay)
@@ -140,25 +149,24 @@ func (f *File) save(change *record.Change) error {
 	return nil
 }
 
-// choose returns how to store a frame. The file grows only while a rewrite would fit too, because otherwise it could
-// never shrink.
-func (f *File) choose(size int64) (write func(frame []byte) error, _ error) {
-	content := int64(f.copy.Size())
+// choose reports whether a frame is appended, or the file rewritten. That grows only while a rewrite would fit too,
+// because otherwise it could never shrink.
+func (f *File) choose(content, size int64) (appends bool, _ error) {
 	fits := f.file != nil && f.end+size+minZeros <= f.info.Size()
 	isWasteful := f.end+size > 2*content+slack
 	if fits && !isWasteful {
-		return f.append, nil
+		return true, nil
 	}
 	room, rewritten := f.Room(), content+size+growth
 	switch {
 	case f.file != nil && !isWasteful && room >= size+growth+rewritten:
-		return f.append, nil
+		return true, nil
 	case room >= rewritten:
-		return f.rewrite, nil
+		return false, nil
 	case fits:
-		return f.append, nil
+		return true, nil
 	}
-	return nil, fmt.Errorf("the disk of %s is too full: free at least %d KiB", f.path, (rewritten-room)>>10+1)
+	return false, fmt.Errorf("the disk of %s is too full: free at least %d KiB", f.path, (rewritten-room)>>10+1)
 }
 
 func (f *File) roomOnDisk() int64 {
@@ -185,7 +193,7 @@ func (f *File) append(frame []byte) error {
 	return cmp.Or(err, disk.FlushData(f.file), f.stat())
 }
 
-func (f *File) rewrite(frame []byte) (err error) {
+func (f *File) rewrite(kept *record.Copy, frame []byte) (err error) {
 	_ = f.Close() // All that was confirmed has been flushed.
 	if f.isDamaged {
 		if _, err := disk.SetAside(disk.OS, f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -193,7 +201,11 @@ func (f *File) rewrite(frame []byte) (err error) {
 		}
 		f.isDamaged = false
 	}
-	data := append(appendfile.AppendFrame([]byte(firstLine), f.copy.Whole().Append), frame...)
+	data := []byte(firstLine)
+	if kept == f.copy {
+		data = appendfile.AppendFrame(data, kept.Whole().Append)
+	}
+	data = append(data, frame...)
 	f.end = int64(len(data))
 	err = disk.Replace(disk.OS, f.path, 0o600, func(w io.Writer) error {
 		_, err := w.Write(append(data, make([]byte, growth)...))

@@ -65,7 +65,7 @@ func TestNoFileIsCreatedWithoutARequest(t *testing.T) {
 }
 
 func TestTheFileFollowsItsCopyAndStaysWithinItsRoom(t *testing.T) {
-	for seed, room := range []int64{300 << 10, 700 << 10, 1 << 30} {
+	for seed, room := range []int64{300 << 10, 800 << 10, 1 << 30} {
 		v, rng, failed := newVoter(t), rand.New(rand.NewPCG(uint64(seed), 0)), 0
 		for range 120 {
 			if rng.IntN(20) == 0 {
@@ -136,6 +136,18 @@ func TestADamagedFileNeverPassesForAnOlderCopy(t *testing.T) {
 			check.NoError(t, v.set("a", "refilled"))
 			v.wantStored()
 		})
+	}
+}
+
+func TestAWholeCopyNeedsNoRoomForTheOldContent(t *testing.T) {
+	const size = 1 << 20
+	v := newVoter(t)
+	v.Room = func() int64 { return 3*size + slack + 3*growth - v.size() }
+	for i := range uint64(8) {
+		whole := record.AppendLine(nil, "a", strings.Repeat("x", size))
+		check.Must(v.Serve(record.Put, record.Change{Ballot: ballot, To: record.Version{Epoch: ballot.Epoch, Offset: 100 * (i + 1)}, Lines: whole}))
+		check.NoError(t, v.set("b", "1"))
+		v.wantStored()
 	}
 }
 

@@ -30,19 +30,24 @@ func Read(path string) (*record.Copy, error) {
 	return c, err
 }
 
-// read also returns where the last frame ends.
-func read(path string) (c *record.Copy, end int64, err error) {
+// A tail is the end of a file as it should be: its last frame, and the zeros.
+type tail struct {
+	data       []byte
+	start, end int64 // where that frame is in the file
+}
+
+func read(path string) (c *record.Copy, last tail, err error) {
 	if _, err := disk.PrepareStore(path); err != nil {
-		return nil, 0, err // Opening a named pipe would block.
+		return nil, last, err // Opening a named pipe would block.
 	}
 	data, err := disk.ReadFile(path)
 	if err != nil {
-		return nil, 0, err
+		return nil, last, err
 	}
 	line, _, _ := bytes.Cut(data, []byte("\n"))
 	if number, isRecord := bytes.CutPrefix(line, []byte(formats.RecordMagic)); isRecord {
 		if found, _ := strconv.Atoi(string(number)); found > version { // Any other text is damage.
-			return nil, 0, disk.Newer(path, found, version)
+			return nil, last, disk.Newer(path, found, version)
 		}
 	}
 	rest, isRecord := bytes.CutPrefix(data, []byte(firstLine))
@@ -55,13 +60,16 @@ func read(path string) (c *record.Copy, end int64, err error) {
 			c = new(record.Copy)
 		}
 		c.Apply(&change)
+		start := int64(len(data) - len(rest))
+		last = tail{rest, start, start + int64(size)}
 		rest = rest[size:]
 	}
 	// Only the last frame can be torn, and it was not confirmed. An older state must not pass for the latest.
 	if c == nil || !bytes.HasSuffix(rest, make([]byte, minZeros)) || hasFrame(rest) {
-		return nil, 0, fmt.Errorf("%s is %w", path, disk.ErrDamaged)
+		return nil, last, fmt.Errorf("%s is %w", path, disk.ErrDamaged)
 	}
-	return c, int64(len(data) - len(rest)), nil
+	clear(rest)
+	return c, last, nil
 }
 
 // parseFrame returns the first change in b with the size of its frame, or a size of 0.

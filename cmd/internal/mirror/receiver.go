@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -39,8 +38,6 @@ const (
 	maxKeptEntries = 1_000_000
 	// maxEntriesPerFile limits a listing that is cached.
 	maxEntriesPerFile = 16
-	// rivalTimeout is how long the sender of a round may take to show that it is alive, if another needs its directory.
-	rivalTimeout = 2 * time.Second
 )
 
 // A Receiver performs the rounds that the peers of a node ask for. Set its exported fields, and then call Start.
@@ -57,7 +54,7 @@ type Receiver struct {
 	codec packing.Codec
 
 	mu       sync.Mutex
-	running  map[string]*runningRound // guarded by mu; by name in the store
+	running  map[string]*runningRound // guarded by mu; by directory, in lower case and with a final slash
 	calls    map[curve.Key]int        // guarded by mu; the requests that are being served
 	sessions []*keptSession           // guarded by mu; the least recently used comes first
 }
@@ -186,30 +183,20 @@ func (r *Receiver) perform(ctx context.Context, call *service.Request, req *Requ
 	return summary, err
 }
 
-// lock waits until no other round is running in a directory, above it or below it. It cancels one whose sender has died.
+// lock waits until no other round is running in a directory, above it or below it. It cancels one that its sender has
+// abandoned, or whose sender may have restarted: that has the same key, and the node finds it silent.
 func (r *Receiver) lock(ctx context.Context, top string, round *runningRound) (unlock func(), err error) {
-	for {
-		var other *runningRound
-		r.mu.Lock()
-		for dir, running := range r.running {
-			if strings.HasPrefix(strings.ToLower(top+"/"), dir+"/") || strings.HasPrefix(dir+"/", strings.ToLower(top+"/")) {
-				other = running
-			}
-		}
-		if other == nil {
-			r.running[strings.ToLower(top)] = round
-		}
-		r.mu.Unlock()
-		if other == nil {
-			break
-		}
-		isSame := other.call.Caller == round.call.Caller && other.call.CallerKey == round.call.CallerKey
-		if isSame || (other.call.CallerKey == round.call.CallerKey && !(remote{mesh: r.mesh, call: other.call}).isAlive(ctx) && ctx.Err() == nil) {
+	node := r.mesh.Node()
+	top = strings.ToLower(top) + "/"
+	for other := r.tryLock(top, round); other != nil; other = r.tryLock(top, round) {
+		changed := hooks.Of(node).Changed()
+		peer, _ := node.Peer(other.call.Caller) // If it has left, its call is canceled.
+		if other.call.CallerKey == round.call.CallerKey && (other.call.Caller == round.call.Caller || peer.State == zyre.Silent) {
 			other.cancel()
 		}
 		select {
 		case <-other.done:
-		case <-time.After(rivalTimeout):
+		case <-changed:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -217,9 +204,22 @@ func (r *Receiver) lock(ctx context.Context, top string, round *runningRound) (u
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		delete(r.running, strings.ToLower(top))
+		delete(r.running, top)
 		close(round.done)
 	}, nil
+}
+
+// tryLock registers a round, or returns one that is in its way.
+func (r *Receiver) tryLock(top string, round *runningRound) *runningRound {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for dir, other := range r.running {
+		if strings.HasPrefix(top, dir) || strings.HasPrefix(dir, top) {
+			return other
+		}
+	}
+	r.running[top] = round
+	return nil
 }
 
 // takeSession removes the session with an ID from those that are kept, or returns a new one.

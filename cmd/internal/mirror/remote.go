@@ -36,7 +36,7 @@ type remote struct {
 
 // get requests count items, each by its numbers.
 func (r remote) get(ctx context.Context, kind byte, count int, numbers func(i int) []int64, each func(i int, item io.Reader)) error {
-	options := onlyTo(r.call.Caller, r.call.CallerKey, service.Patience(idleTimeout))
+	options := append(onlyTo(r.call.Caller, r.call.CallerKey), service.Patience(idleTimeout))
 	for first := 0; first < count; first += maxWants {
 		body, n := []byte{kind}, min(maxWants, count-first)
 		for i := range n {
@@ -58,13 +58,6 @@ func (r remote) read(ctx context.Context, wants []Want, each func(i int, content
 		at, _ := r.listing.Index(wants[i].Name)
 		return []int64{int64(at), wants[i].Offset}
 	}, each)
-}
-
-// isAlive reports whether the sender still knows of the round.
-func (r remote) isAlive(ctx context.Context) bool {
-	options := onlyTo(r.call.Caller, r.call.CallerKey, service.Patience(rivalTimeout))
-	_, err := r.mesh.Call(ctx, access.MirrorService, []byte{getPages}, options...)
-	return err == nil
 }
 
 // update returns the listing whose pages have the given IDs. It requests only those that neither the session nor the

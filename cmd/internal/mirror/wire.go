@@ -52,8 +52,8 @@ var finalCodes = []int{codeMalformed, codeDeclined, codeRefused, codeTooLarge}
 
 var errMalformed = service.Fail(codeMalformed, "malformed message of a mirror")
 
-func onlyTo(id zyre.ID, key curve.Key, more ...service.CallOption) []service.CallOption {
-	return append(more, service.To(id), service.ToKey(key), service.NoWait())
+func onlyTo(id zyre.ID, key curve.Key) []service.CallOption {
+	return []service.CallOption{service.To(id), service.ToKey(key), service.NoWait()}
 }
 
 // An itemWriter writes a response: a sequence of items, each as chunks that have their length in front, and an

@@ -56,8 +56,8 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	for _, e := range plan.Mark {
 		a.end(e, r.Tree.MarkDir(e.Name))
 	}
-	for i := range plan.Restrict {
-		a.end(&plan.Restrict[i], r.Tree.SetDir(&plan.Restrict[i], false))
+	for _, e := range plan.Restrict {
+		a.end(e, r.Tree.SetDir(e, false))
 	}
 	each(ctx, plan.Touch, maxWrites, func(pair tree.Pair) {
 		if err := r.Tree.Touch(ctx, a.entry(pair.Entry), pair); err != nil {
@@ -111,8 +111,8 @@ func (a *applier) entry(e *tree.Entry) filemq.Entry {
 
 // noteUnplanned records the outcomes of the entries for which the plan has no change.
 func (a *applier) noteUnplanned(source tree.Listing) {
-	for i := range source {
-		if e := &source[i]; a.policy.IsDue(e.Name) {
+	for _, e := range source {
+		if a.policy.IsDue(e.Name) {
 			a.end(e, a.refusal(e))
 		}
 	}

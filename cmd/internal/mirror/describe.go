@@ -58,8 +58,8 @@ const maxBatch = 256
 // check reports the differences that a plan has found.
 func (r *Round) check(plan *tree.Plan) {
 	all, unnamed := plan.Differences(&r.policy)
-	for i := range r.Listing {
-		if e := &r.Listing[i]; r.refusal(e) != nil {
+	for _, e := range r.Listing {
+		if r.refusal(e) != nil {
 			all = append(all, tree.Difference{Name: e.Name, Kind: tree.Refused})
 		}
 	}

@@ -127,8 +127,8 @@ func (d *Digests) keepOnly(l tree.Listing) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	before, listed := len(d.records), 0
-	for i := range l {
-		if l[i].Kind.HasContent() && !l[i].IsLink() { // Each of those has a record.
+	for _, e := range l {
+		if e.Kind.HasContent() && !e.IsLink() { // Each of those has a record.
 			listed++
 		}
 	}
@@ -136,12 +136,6 @@ func (d *Digests) keepOnly(l tree.Listing) {
 		maps.DeleteFunc(d.records, func(name string, _ digestRecord) bool { return l.Get(name) == nil })
 	}
 	d.isUnsaved = d.isUnsaved || len(d.records) < before
-}
-
-func (d *Digests) count() int {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return len(d.records)
 }
 
 // Save stores the digests, unless they are unchanged. It does not create their directory.

@@ -257,7 +257,7 @@ func TestAReceiverRejectsMalformedListings(t *testing.T) {
 	answers <- response(page + "x")
 	check.Equal(t, "another page", l.askForRound(l.request(), l.pages.IDs()), codeRefused)
 
-	top, file := l.source.Listing[0], func(name string) tree.Entry { return tree.Entry{Name: name, Size: 1, Digest: tree.Digest{1}} }
+	top, file := l.source.Listing[0], func(name string) *tree.Entry { return &tree.Entry{Name: name, Size: 1, Digest: tree.Digest{1}} }
 	for name, listing := range map[string]tree.Listing{
 		"no top": {file("a")}, "a file as the top": {file("")}, "no parent": {top, file("d/a")}, "a file as a parent": {top, file("a"), file("a/b")},
 		"a duplicate": {top, file("a"), file("a")}, "another order": {top, file("b"), file("a")}, "no digest": {top, {Name: "a"}},
@@ -310,7 +310,7 @@ func TestADamagedCacheKeepsItsIntactPages(t *testing.T) {
 	defer root.Close()
 	listing := tree.Listing{{Kind: tree.Dir}}
 	for i := range 500 {
-		listing = append(listing, tree.Entry{Name: fmt.Sprintf("%03d", i), Digest: tree.Digest{1}})
+		listing = append(listing, &tree.Entry{Name: fmt.Sprintf("%03d", i), Digest: tree.Digest{1}})
 	}
 	pages := listing.Pages(nil)
 	loadAndSave := func() int {

@@ -42,7 +42,7 @@ type change struct {
 }
 
 // read sets the digest and the kind of a file. The result matters only if that is not tree.File.
-func (c *scan) read(e *tree.Entry, info fs.FileInfo, buffer []byte) (change, error) {
+func (c *scan) read(e *tree.Entry, info fs.FileInfo) (change, error) {
 	began, last := time.Now(), c.changing[e.Name]
 	last.since = cmp.Or(last.since, began)
 	age := began.Sub(info.ModTime())
@@ -56,7 +56,7 @@ func (c *scan) read(e *tree.Entry, info fs.FileInfo, buffer []byte) (change, err
 	if !c.isStanding && age >= 0 && age < fineGrain { // A writer shows itself by then.
 		_ = clock.Sleep(c.ctx, fineGrain-age)
 	}
-	isStable, err := c.hash(e, info, buffer)
+	isStable, err := c.hash(e, info)
 	if err != nil || (isStable && !isRecent) {
 		return last, err
 	}
@@ -71,7 +71,7 @@ func (c *scan) read(e *tree.Entry, info fs.FileInfo, buffer []byte) (change, err
 }
 
 // hash sets the digest of as many bytes as are listed, and reports whether the file is still as info describes it.
-func (c *scan) hash(e *tree.Entry, info fs.FileInfo, buffer []byte) (isStable bool, err error) {
+func (c *scan) hash(e *tree.Entry, info fs.FileInfo) (isStable bool, err error) {
 	if info.Mode().Type() == fs.ModeSymlink {
 		target, err := c.dir.readLink(e.Name)
 		e.Size = int64(len(target))
@@ -87,8 +87,9 @@ func (c *scan) hash(e *tree.Entry, info fs.FileInfo, buffer []byte) (isStable bo
 	changed := time.Unix(0, cmp.Or(version.ChangeTime, version.ModTime))
 	age := time.Since(changed)
 	tracking := disk.TrackMappings(file, age.Abs() < time.Minute)
-	sum := sha256.New()
-	n, err := io.CopyBuffer(sum, disk.Cancelable(c.ctx, io.LimitReader(file, e.Size)), buffer)
+	sum, buffer := sha256.New(), buffers.Get().(*[chunkSize]byte)
+	defer buffers.Put(buffer)
+	n, err := io.CopyBuffer(sum, disk.Cancelable(c.ctx, io.LimitReader(file, e.Size)), buffer[:])
 	after, statErr := file.Stat()
 	if err = cmp.Or(err, statErr); err == nil && n < e.Size {
 		err = filemq.ErrChanged

@@ -121,8 +121,7 @@ const maxPageBytes = 5 << 20
 // parsePage decodes and validates a page.
 func parsePage(data []byte) (tree.Page, error) {
 	page, err := tree.ParsePage(data)
-	for i := range page.Entries {
-		e := &page.Entries[i]
+	for _, e := range page.Entries {
 		if (e.Name != "" && engine.CheckName(e.Name) != nil) || (e.Kind.HasContent() && e.Digest == tree.Digest{}) {
 			return tree.Page{}, tree.ErrMalformed
 		}
@@ -135,8 +134,8 @@ type listingSize struct{ entries, bytes int }
 func (s *listingSize) add(page *tree.Page) {
 	s.entries += len(page.Entries)
 	s.bytes += len(page.Data)
-	for i := range page.Entries {
-		s.bytes += len(page.Entries[i].Name)
+	for _, e := range page.Entries {
+		s.bytes += len(e.Name)
 	}
 }
 

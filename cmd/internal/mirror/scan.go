@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -28,60 +26,51 @@ type scan struct {
 	*Source
 	ctx    context.Context
 	dir    *sourceDir
+	next   *Snapshot
 	found  tree.Listing
-	unread []unreadFile
+	unread []*unreadFile
 }
 
 // An unreadFile is an entry of scan.found that has no digest yet.
 type unreadFile struct {
-	at     int
+	*tree.Entry
 	info   fs.FileInfo
 	change change // the result; zero if the file is settled
 	err    error
 }
 
-// list returns the last listing with the present state of some names and of everything below them.
-func (s *Source) list(ctx context.Context, tops []string) (tree.Listing, error) {
+// list completes a snapshot: the last one, with the present state of some names and of everything below them.
+func (s *Source) list(ctx context.Context, tops []string, next *Snapshot) error {
 	dir, err := openSourceDir(s.Dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer dir.close()
-	s.replaced = nil
-	c := &scan{Source: s, ctx: ctx, dir: dir}
-	var old tree.Listing
-	if slices.Contains(tops, "") {
-		c.found = make(tree.Listing, 0, s.Digests.count()*5/4) // with room for the directories
+	c := &scan{Source: s, ctx: ctx, dir: dir, next: next}
+	isFull := slices.Contains(tops, "")
+	if isFull {
 		err = c.addDir("")
 	} else {
-		old = s.last.Listing
-		tops = c.addChanged(old, tops)
+		tops = c.addChanged(s.last.Listing, tops)
 	}
 	c.readAll()
 	if err = cmp.Or(ctx.Err(), err); err != nil {
-		return nil, err
+		return err
 	}
 	slices.SortFunc(c.found, tree.ByName)
-	if old != nil {
-		c.found = old.Replace(tops, c.found)
+	next.Listing = c.found
+	if !isFull {
+		next.Listing = s.last.Listing.Replace(tops, c.found)
 	}
-	return c.found, c.checkSize()
-}
-
-func (c *scan) checkSize() error {
-	if c.MaxEntries == 0 || len(c.found) <= c.MaxEntries {
-		return nil
-	}
-	dirs := 0
-	for i := range c.found {
-		if c.found[i].Kind == tree.Dir {
-			dirs++
+	for _, e := range next.Listing {
+		if e.Kind.HasContent() {
+			next.Files++
 		}
 	}
-	if max(dirs, len(c.found)-dirs) <= c.MaxEntries {
-		return nil
+	if s.MaxEntries > 0 && max(next.Files, len(next.Listing)-next.Files) > s.MaxEntries {
+		return fmt.Errorf("cannot mirror more than %d files or directories: leave some out with --exclude, or mirror the subdirectories separately", s.MaxEntries)
 	}
-	return fmt.Errorf("cannot mirror more than %d files or directories: leave some out with --exclude, or mirror the subdirectories separately", c.MaxEntries)
+	return nil
 }
 
 // addChanged adds the entries with some names, and their parents. It returns the names that it has covered.
@@ -113,9 +102,9 @@ func (c *scan) addChanged(old tree.Listing, tops []string) []string {
 		}
 	}
 	for name := range parents {
-		e := *old.Get(name)
+		e := new(*old.Get(name))
 		if info, err := c.dir.finder.Lstat(cmp.Or(name, ".")); err == nil && info.IsDir() {
-			narrow(&e, info)
+			narrow(e, info)
 		}
 		c.found = append(c.found, e)
 	}
@@ -130,8 +119,8 @@ func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
-func entryOf(name string, kind tree.Kind, info fs.FileInfo) tree.Entry {
-	e := tree.Entry{Name: name, Kind: kind, Mode: info.Mode().Perm(), Group: disk.AccessOf(info).Group}
+func entryOf(name string, kind tree.Kind, info fs.FileInfo) *tree.Entry {
+	e := &tree.Entry{Name: name, Kind: kind, Mode: info.Mode().Perm(), Group: disk.AccessOf(info).Group}
 	if kind.HasContent() {
 		e.Size = info.Size()
 		e.ModTime = framing.FileTime(info.ModTime())
@@ -145,7 +134,7 @@ func (c *scan) skip(name string, err error) {
 	if err != nil {
 		c.OnError(name, err)
 	}
-	c.found = append(c.found, tree.Entry{Name: name, Kind: tree.Unknown})
+	c.found = append(c.found, &tree.Entry{Name: name, Kind: tree.Unknown})
 }
 
 // addDir adds a directory with its entries, or nothing after an error.
@@ -167,8 +156,8 @@ func (c *scan) addDir(name string) error {
 		return err
 	}
 	slices.SortFunc(infos, filestore.ByName) // The whole listing is then nearly in order.
-	choose, at := c.Select(name), len(c.found)
-	c.found = append(c.found, entryOf(name, tree.Dir, before))
+	choose, e := c.Select(name), entryOf(name, tree.Dir, before)
+	c.found = append(c.found, e)
 	for _, info := range infos {
 		if c.ctx.Err() != nil || (c.MaxEntries > 0 && len(c.found) > 2*c.MaxEntries) {
 			break
@@ -176,7 +165,7 @@ func (c *scan) addDir(name string) error {
 		c.add(tree.Join(name, info.Name()), info, choose)
 	}
 	if after, err := dir.Stat(); err == nil {
-		narrow(&c.found[at], after)
+		narrow(e, after)
 	}
 	return nil
 }
@@ -195,7 +184,7 @@ func (c *scan) add(name string, listed fs.FileInfo, choose func(string, fs.FileI
 		if err := c.addDir(name); isMissing(err) { // It may have moved to where the scan has been already.
 			c.skip(name, nil)
 			c.Doubt("")
-			c.replaced = append(c.replaced, name)
+			c.next.Replaced = append(c.next.Replaced, name)
 		} else if err != nil {
 			c.skip(name, err)
 		}
@@ -215,35 +204,24 @@ func (c *scan) addFile(name string, info fs.FileInfo, isFollowed bool) {
 	digest, isKnown := c.Digests.Recall(name, info)
 	e.Digest = digest
 	if !isKnown {
-		c.unread = append(c.unread, unreadFile{at: len(c.found), info: info})
+		c.unread = append(c.unread, &unreadFile{Entry: e, info: info})
 	}
 	c.found = append(c.found, e)
 }
 
 // readAll reads the files that have no digest.
 func (c *scan) readAll() {
-	var readers sync.WaitGroup
-	var taken atomic.Int64
-	for range min(runtime.GOMAXPROCS(0), filestore.MaxReaders, len(c.unread)) {
-		readers.Go(func() {
-			buffer := make([]byte, chunkSize)
-			for n := taken.Add(1); n <= int64(len(c.unread)) && c.ctx.Err() == nil; n = taken.Add(1) {
-				f := &c.unread[n-1]
-				f.change, f.err = c.read(&c.found[f.at], f.info, buffer)
-			}
-		})
-	}
-	readers.Wait()
+	each(c.ctx, c.unread, min(runtime.GOMAXPROCS(0), filestore.MaxReaders), func(f *unreadFile) { f.change, f.err = c.read(f.Entry, f.info) })
 	c.changing = map[string]change{}
 	for _, f := range c.unread {
-		e := &c.found[f.at]
+		e := f.Entry
 		switch {
 		case f.err == nil && e.Kind != tree.File:
 			c.changing[e.Name] = f.change
 		case f.err == nil || c.ctx.Err() != nil:
 		case isMissing(f.err) || errors.Is(f.err, filemq.ErrChanged) || errors.Is(f.err, fileguard.ErrLink):
 			c.changing[e.Name] = change{since: f.change.since}
-			c.replaced = append(c.replaced, e.Name)
+			c.next.Replaced = append(c.next.Replaced, e.Name)
 			*e = tree.Entry{Name: e.Name, Kind: tree.Unknown}
 		default:
 			c.OnError(e.Name, f.err)

@@ -204,7 +204,7 @@ func (s *Sender) writeFiles(w *itemWriter, r *servedRound, numbers []int64) erro
 		if len(pair) < 2 || pair[0] >= int64(len(r.Listing)) || !r.Listing[pair[0]].Kind.HasContent() || pair[1] > r.Listing[pair[0]].Size {
 			return errMalformed
 		}
-		wants = append(wants, Want{&r.Listing[pair[0]], pair[1]})
+		wants = append(wants, Want{r.Listing[pair[0]], pair[1]})
 	}
 	return r.Read(w.ctx, wants, func(_ int, content io.Reader) {
 		w.packer.NextFile()

@@ -44,8 +44,7 @@ type Source struct {
 	MaxEntries int  // limits the files, and separately the directories; 0 means no limit
 	MayBeEmpty bool // otherwise, an empty directory counts as missing
 
-	isStanding bool     // Follow is running
-	replaced   []string // see Snapshot
+	isStanding bool // Follow is running
 	last       *Snapshot
 	root       fs.FileInfo // as of last
 	watch      *filestore.Watch
@@ -63,6 +62,7 @@ type Source struct {
 type Snapshot struct {
 	Dir     string
 	Listing tree.Listing
+	Files   int // counts its files and links
 	Disks   tree.Disks
 	Bare    []string // the tags of the directories at and above Dir that are not mount points
 	// Replaced lists the entries that are Unknown only because they were replaced during the scan.
@@ -115,40 +115,42 @@ func (s *Source) Doubt(name string) {
 }
 
 // Scan lists the directory. Later calls examine only what may have changed. They return the same snapshot if nothing has.
-func (s *Source) Scan(ctx context.Context) (*Snapshot, error) {
+func (s *Source) Scan(ctx context.Context) (_ *Snapshot, err error) {
+	defer func() {
+		if err != nil {
+			s.root = nil // The next scan starts over.
+		}
+	}()
 	began := time.Now()
 	root, err := os.Stat(s.Dir)
-	if err = cmp.Or(err, fileguard.CheckPath(s.Dir)); err == nil && !s.MayBeEmpty {
-		err = CheckSource(s.Dir)
-	}
-	if err != nil {
+	if err = cmp.Or(err, fileguard.CheckPath(s.Dir), s.checkEmpty()); err != nil {
 		return nil, err
 	}
 	next := &Snapshot{Dir: s.Dir}
 	next.Disks, next.Bare = s.disks()
 	tops := s.takeChanges(root, next.Disks, began)
-	isFull := slices.Contains(tops, "")
-	next.Listing, err = s.list(ctx, tops)
-	if err == nil && !s.MayBeEmpty {
-		err = CheckSource(s.Dir)
-	}
-	if after, _ := s.disks(); err == nil && !maps.Equal(after, next.Disks) {
-		err = fmt.Errorf("a disk in %s has just been mounted or unmounted", s.Dir)
-	}
-	if err != nil {
-		s.root = nil // The next scan starts over.
+	if err := cmp.Or(s.list(ctx, tops, next), s.checkEmpty()); err != nil {
 		return nil, err
 	}
-	if isFull {
+	if after, _ := s.disks(); !maps.Equal(after, next.Disks) {
+		return nil, fmt.Errorf("a disk in %s has just been mounted or unmounted", s.Dir)
+	}
+	if slices.Contains(tops, "") {
 		s.root = root
 		s.Digests.keepOnly(next.Listing)
 		s.schedule(time.Since(began))
 	}
-	next.Replaced = s.replaced
-	if s.last == nil || len(s.last.Replaced) > 0 || !slices.Equal(s.last.Listing, next.Listing) || !maps.Equal(s.last.Disks, next.Disks) {
+	if s.last == nil || len(s.last.Replaced) > 0 || len(tree.Changes(s.last.Listing, next.Listing)) > 0 || !maps.Equal(s.last.Disks, next.Disks) {
 		s.last = next
 	}
 	return s.last, nil
+}
+
+func (s *Source) checkEmpty() error {
+	if s.MayBeEmpty {
+		return nil
+	}
+	return CheckSource(s.Dir)
 }
 
 // takeChanges returns the names that must be examined, each with everything below it.
@@ -199,14 +201,4 @@ func (s *Source) save() {
 	if err := s.Digests.Save(); err != nil && !errors.Is(err, fs.ErrNotExist) { // The directory may have been removed.
 		s.Log.Warn("cannot save the digests, so the next run reads the files again", "error", err)
 	}
-}
-
-// Files returns the number of files and links. s may be nil.
-func (s *Snapshot) Files() (n int) {
-	for i := 0; s != nil && i < len(s.Listing); i++ {
-		if s.Listing[i].Kind.HasContent() {
-			n++
-		}
-	}
-	return n
 }

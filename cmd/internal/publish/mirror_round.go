@@ -158,8 +158,8 @@ func (r *peerRound) noteSummary(s *mirror.Summary) {
 
 // storedFiles returns the files that the receiver has after the round.
 func (r *peerRound) storedFiles() (files []engine.File) {
-	for i := range r.snapshot.Listing {
-		if e := &r.snapshot.Listing[i]; e.Kind == tree.File && !r.lacks[e.Name] {
+	for _, e := range r.snapshot.Listing {
+		if e.Kind == tree.File && !r.lacks[e.Name] {
 			files = append(files, engine.File{Group: r.group, Name: tree.Join(r.tree.name, e.Name), SHA256: filemq.SHA256(e.Digest).String()})
 		}
 	}

@@ -164,7 +164,7 @@ func (r *mirrorRun) noteScan(t *mirrorTree, snapshot *mirror.Snapshot) {
 	news, followed := t.takeOmissions()
 	r.print(func() {
 		old := t.latest.Swap(snapshot)
-		r.mirrored.Add(int64(snapshot.Files() - old.Files()))
+		r.mirrored.Add(int64(cmp.Or(snapshot, &mirror.Snapshot{}).Files - cmp.Or(old, &mirror.Snapshot{}).Files))
 		if r.Stay {
 			r.version++
 			r.wakeAll()

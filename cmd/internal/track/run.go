@@ -139,8 +139,7 @@ func (r *trackRun) finish(ctx context.Context) error {
 // checkStopped returns the result of a run that has ended during the round for a snapshot or, if that is nil, during a scan.
 func (r *trackRun) checkStopped(snapshot *mirror.Snapshot) error {
 	var names []string
-	for i := 0; snapshot != nil && i < len(snapshot.Listing); i++ {
-		e := &snapshot.Listing[i]
+	for _, e := range cmp.Or(snapshot, &mirror.Snapshot{}).Listing {
 		if e.Kind.HasContent() && (r.isOutdated(e.Name) || r.isNew(e)) && !r.dst.store.Receipts.Get(e.Name).Covers(e.Digest) {
 			names = append(names, e.Name)
 		}

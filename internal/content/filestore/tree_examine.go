@@ -61,7 +61,7 @@ type examination struct {
 func (t *Tree) Examine(ctx context.Context, source tree.Listing, tops []string, policy *tree.Policy, trust Trust) ([]tree.Local, error) {
 	t.limit = t.Store.Limit(t.Top)
 	x := &examination{Tree: t, ctx: ctx, source: source, policy: policy, trust: trust, unread: map[int]fs.FileInfo{}, state: sha256.New()}
-	x.local = make([]tree.Local, 0, len(source))
+	x.local = make([]tree.Local, 0, len(source.Select(tops)))
 	x.mounts = mountsIn(t.Store.cfg.Dir)
 	isAdded := map[string]bool{}
 	for _, top := range tops {
@@ -139,9 +139,9 @@ func (x *examination) spelling(listed string) string {
 	}
 	if x.forms == nil {
 		x.forms = map[string]string{}
-		for i := range x.source {
-			if name := x.source[i].Name; !fileguard.IsASCII(name) {
-				x.forms[norm.NFC.String(name)] = name
+		for _, e := range x.source {
+			if !fileguard.IsASCII(e.Name) {
+				x.forms[norm.NFC.String(e.Name)] = e.Name
 			}
 		}
 	}
@@ -238,18 +238,16 @@ func (x *examination) setMark(l *tree.Local, mark string) {
 }
 
 func (x *examination) readDigests() {
-	digests := make([]filemq.SHA256, len(x.local))
 	var readers errgroup.Group
 	readers.SetLimit(min(runtime.GOMAXPROCS(0), MaxReaders))
 	for _, i := range slices.Sorted(maps.Keys(x.unread)) {
 		readers.Go(func() error {
-			digests[i] = x.readDigest(x.Name(x.local[i].Name), x.unread[i])
+			x.setDigest(&x.local[i], x.readDigest(x.Name(x.local[i].Name), x.unread[i]))
 			return nil
 		})
 	}
 	_ = readers.Wait() // None fails.
 	for i := range x.unread {
-		x.setDigest(&x.local[i], digests[i])
 		if full := x.Name(x.local[i].Name); !x.Store.IsFlushed(full) {
 			x.unflushed = append(x.unflushed, full)
 		}

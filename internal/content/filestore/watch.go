@@ -3,8 +3,10 @@ package filestore
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -34,11 +36,15 @@ func canWatchOn(system, arch string) bool {
 	return !strings.HasPrefix(arch, "mips")
 }
 
-// Limits on watches. Beyond them, the directory is only scanned.
-const (
-	maxDirs  = 8192 // the per-user inotify limit on small machines
-	maxDirty = 4096 // names; with more, a scan is cheaper
-)
+// maxDirty limits the changed names of a watch. With more, a scan is cheaper.
+const maxDirty = 4096
+
+// maxDirs limits the directories of a watch. It leaves half of a large inotify limit to the user's other programs.
+var maxDirs = sync.OnceValue(func() int {
+	text, _ := os.ReadFile("/proc/sys/fs/inotify/max_user_watches") // Only Linux has it.
+	limit, _ := strconv.Atoi(strings.TrimSpace(string(text)))
+	return max(limit/2, 8192) // the limit on small machines
+})
 
 // A Watch collects change notifications for a directory tree. They are only hints about what to check
 // again. complete reports whether the whole tree is being watched.
@@ -155,7 +161,9 @@ func (w *Watch) take(ev fsnotify.Event) {
 		w.mu.Unlock()
 		return
 	}
-	if left && w.forget(name) {
+	if left && w.directories[name] {
+		// A later directory with that name needs a new watch. Its subdirectories have been removed first, unless it was renamed.
+		delete(w.directories, name)
 		c.directories[name] = true
 		c.Stale = c.Stale || ev.Has(fsnotify.Rename)
 	}
@@ -174,21 +182,6 @@ func (w *Watch) reports(name string) bool {
 	}
 	file, _ := w.rules.published(name)
 	return w.rules.check(file) == nil
-}
-
-// forget removes a deleted or renamed directory and its subdirectories from the watched set,
-// because a later directory with that name needs a new watch. It reports whether the directory was
-// watched. The caller must hold mu.
-func (w *Watch) forget(name string) bool {
-	if !w.directories[name] {
-		return false
-	}
-	for fold := range w.directories {
-		if fold == name || strings.HasPrefix(fold, name+"/") {
-			delete(w.directories, fold)
-		}
-	}
-	return true
 }
 
 // markMissed records that changes were lost.
@@ -213,7 +206,7 @@ func (w *Watch) Fetch() Changes {
 func (w *Watch) Add(name string) {
 	w.mu.Lock()
 	known := w.directories[name]
-	full := len(w.directories) >= maxDirs
+	full := len(w.directories) >= maxDirs()
 	w.directories[name] = true // before the system can report that it was renamed
 	w.mu.Unlock()
 	if known {

@@ -53,8 +53,8 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 			add(pair.Entry, OtherMode)
 		}
 	}
-	for i := range p.Restrict {
-		add(&p.Restrict[i], OtherMode)
+	for _, e := range p.Restrict {
+		add(e, OtherMode)
 	}
 	for _, pair := range p.Open {
 		add(pair.Entry, OtherMode)

@@ -50,7 +50,7 @@ func (d *disk) apply(plan *Plan, source Listing, policy *Policy) error {
 	}
 	for _, e := range plan.Restrict {
 		l := d.entries[e.Name]
-		mode := policy.ModeOf(&e, &l)
+		mode := policy.ModeOf(e, &l)
 		if l.Kind != Dir || mode&^l.Mode != 0 {
 			d.failf("restricting %q from %o to %o", e.Name, l.Mode, mode)
 		}

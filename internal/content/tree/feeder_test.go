@@ -72,14 +72,14 @@ func TestMayAdopt(t *testing.T) {
 		{[]string{".git"}, true},
 		{[]string{".other"}, false},
 	} {
-		local := []Local{{Entry: dir("")}}
+		local := []Local{{Entry: *dir("")}}
 		for _, name := range c.files {
-			local = append(local, Local{Entry: file(name, 3)})
+			local = append(local, Local{Entry: *file(name, 3)})
 		}
 		check.Equal(t, fmt.Sprint("a directory with ", c.files), MayAdopt(source, local, policy), c.want)
 	}
 	for name, want := range map[string]bool{"empty": true, "excluded": false} {
-		check.Equal(t, "a directory with only the directory "+name, MayAdopt(source, []Local{{Entry: dir("")}, {Entry: dir(name)}}, policy), want)
+		check.Equal(t, "a directory with only the directory "+name, MayAdopt(source, []Local{{Entry: *dir("")}, {Entry: *dir(name)}}, policy), want)
 	}
 }
 

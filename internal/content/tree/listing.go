@@ -45,8 +45,11 @@ type Entry struct {
 // IsLink reports whether the entry is a symbolic link.
 func (e *Entry) IsLink() bool { return treeentry.IsLink(e.Digest) }
 
-// A Listing describes a tree. It is sorted by name, and contains the parents of all its entries.
-type Listing []Entry
+// A Listing describes a tree. It is sorted by name, and contains the parents of all its entries. Those are never
+// modified, so the listings before and after a change share most of them.
+type Listing []*Entry
+
+func isEqual(a, b *Entry) bool { return a == b || *a == *b }
 
 // Parent returns the directory of a name. The top directory is its own parent.
 func Parent(name string) string { return name[:max(0, strings.LastIndexByte(name, '/'))] }
@@ -69,13 +72,13 @@ func Below(dir, name string) (rest string, ok bool) {
 
 // Index returns the position that a name has or would have, and whether it is there.
 func (l Listing) Index(name string) (i int, ok bool) {
-	return slices.BinarySearchFunc(l, name, func(e Entry, name string) int { return strings.Compare(e.Name, name) })
+	return slices.BinarySearchFunc(l, name, func(e *Entry, name string) int { return strings.Compare(e.Name, name) })
 }
 
 // Get returns the entry with a name, or nil.
 func (l Listing) Get(name string) *Entry {
 	if i, ok := l.Index(name); ok {
-		return &l[i]
+		return l[i]
 	}
 	return nil
 }
@@ -91,39 +94,36 @@ func (l Listing) within(dir string) (from, to int) {
 }
 
 // ByName orders entries as in a Listing.
-func ByName(a, b Entry) int { return strings.Compare(a.Name, b.Name) }
+func ByName(a, b *Entry) int { return strings.Compare(a.Name, b.Name) }
 
 // Replace returns a new listing in which entries take the place of some names and of everything below them.
 // entries must be sorted, and replace any other entry that has one of their names.
 func (l Listing) Replace(names []string, entries Listing) Listing {
-	isDropped := make([]bool, len(l))
+	kept := slices.Clone(l)
 	for _, name := range names {
 		if i, ok := l.Index(name); ok {
-			isDropped[i] = true
+			kept[i] = nil
 		}
-		for i, end := l.within(name); i < end; i++ {
-			isDropped[i] = true
+		from, to := l.within(name)
+		clear(kept[from:to])
+	}
+	next, done := make(Listing, 0, len(l)+len(entries)), 0
+	for _, e := range entries {
+		i, isReplaced := l.Index(e.Name)
+		next = append(append(next, kept[done:i]...), e)
+		if done = i; isReplaced {
+			done++
 		}
 	}
-	next := make(Listing, 0, len(l)+len(entries))
-	for i := range l {
-		for ; len(entries) > 0 && entries[0].Name <= l[i].Name; entries = entries[1:] {
-			isDropped[i] = isDropped[i] || entries[0].Name == l[i].Name
-			next = append(next, entries[0])
-		}
-		if !isDropped[i] {
-			next = append(next, l[i])
-		}
-	}
-	return append(next, entries...)
+	return slices.DeleteFunc(append(next, kept[done:]...), func(e *Entry) bool { return e == nil })
 }
 
 // Changes returns the names whose entries differ between two listings, in order.
 func Changes(a, b Listing) (names []string) {
 	for len(a)+len(b) > 0 {
 		switch {
-		case len(a) > 0 && len(b) > 0 && a[0].Name == b[0].Name:
-			if a[0] != b[0] {
+		case len(a) > 0 && len(b) > 0 && (a[0] == b[0] || a[0].Name == b[0].Name):
+			if !isEqual(a[0], b[0]) {
 				names = append(names, a[0].Name)
 			}
 			a = a[1:]
@@ -165,7 +165,7 @@ func (l Listing) Scope(changed map[string]bool) (tops []string) {
 		}
 	}
 	for i := 0; i < len(l) && len(isWanted) > 0; i++ {
-		if e := &l[i]; isWanted[e.Digest] && !changed[e.Name] {
+		if e := l[i]; isWanted[e.Digest] && !changed[e.Name] {
 			scope[e.Name] = true
 			delete(isWanted, e.Digest)
 		}
@@ -186,7 +186,7 @@ func (l Listing) Select(tops []string) (part Listing) {
 		for ; !isSelected[name]; name = Parent(name) {
 			isSelected[name] = true
 			if e := l.Get(name); e != nil {
-				part = append(part, *e)
+				part = append(part, e)
 			}
 		}
 	}

@@ -22,7 +22,7 @@ func isWithinAny(name string, tops []string) bool {
 }
 
 func where(l Listing, isKept func(name string) bool) Listing {
-	return slices.DeleteFunc(slices.Clone(l), func(e Entry) bool { return !isKept(e.Name) })
+	return slices.DeleteFunc(slices.Clone(l), func(e *Entry) bool { return !isKept(e.Name) })
 }
 
 func TestTopsCoverEachNameOnce(t *testing.T) {
@@ -71,7 +71,8 @@ func TestChanges(t *testing.T) {
 		b := g.edit(a, g.IntN(4))
 		var want []string
 		for _, e := range slices.Concat(a, b) {
-			if !slices.Contains(a, e) || !slices.Contains(b, e) {
+			isSame := func(other *Entry) bool { return *other == *e }
+			if !slices.ContainsFunc(a, isSame) || !slices.ContainsFunc(b, isSame) {
 				want = append(want, e.Name)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"io/fs"
 	"slices"
+	"strings"
 )
 
 // A page ends after a name whose hash is a multiple of meanPage, so a change affects only its own page.
@@ -53,7 +54,7 @@ func (l Listing) Pages(old Pages) (pages Pages) {
 		}
 		var page Page
 		// The last page may have ended only because the listing did.
-		if len(old) > 1 && slices.Equal(old[0].Entries, l[:min(len(l), len(old[0].Entries))]) {
+		if len(old) > 1 && slices.EqualFunc(old[0].Entries, l[:min(len(l), len(old[0].Entries))], isEqual) {
 			page = old[0]
 			page.Entries = l[:len(page.Entries)]
 		} else {
@@ -69,7 +70,7 @@ func firstPage(l Listing) Page {
 	var data []byte
 	last, hash := "", fnv.New32a()
 	for i := range l {
-		e, shared := &l[i], 0
+		e, shared := l[i], 0
 		for shared < min(len(last), len(e.Name)) && last[shared] == e.Name[shared] {
 			shared++
 		}
@@ -122,7 +123,7 @@ func ParsePage(data []byte) (page Page, err error) {
 	for last := ""; err == nil && len(rest) > 0 && len(entries) < maxPage; {
 		shared := number(int64(len(last)))
 		more := number(maxName - shared)
-		e := Entry{Kind: Kind(number(int64(Unknown))), Mode: fs.FileMode(number(int64(fs.ModePerm))), Group: int(number(anyValue))}
+		e := &Entry{Kind: Kind(number(int64(Unknown))), Mode: fs.FileMode(number(int64(fs.ModePerm))), Group: int(number(anyValue))}
 		e.Name = last[:shared] + string(take(int(more)))
 		if e.Kind.HasContent() {
 			e.Size = number(1 << 62)
@@ -138,7 +139,7 @@ func ParsePage(data []byte) (page Page, err error) {
 	return newPage(data, entries), nil
 }
 
-// Listing joins the pages, and makes them share its memory. It fails unless they form a Listing.
+// Listing joins the pages. It fails unless they form a Listing.
 func (p Pages) Listing() (Listing, error) {
 	count := 0
 	for i := range p {
@@ -147,18 +148,21 @@ func (p Pages) Listing() (Listing, error) {
 	l := make(Listing, 0, count)
 	for i := range p {
 		l = append(l, p[i].Entries...)
-		p[i].Entries = l[len(l)-len(p[i].Entries):]
 	}
-	isValid := len(l) > 0 && l[0].Name == "" && l[0].Kind == Dir
-	for i := 1; i < len(l) && isValid; i++ {
-		isValid = l[i-1].Name < l[i].Name
-		if dir := Parent(l[i].Name); isValid && dir != Parent(l[i-1].Name) {
-			parent := l[:i].Get(dir)
-			isValid = parent != nil && parent.Kind == Dir
-		}
-	}
-	if !isValid {
+	if count == 0 || l[0].Name != "" || l[0].Kind != Dir {
 		return nil, ErrMalformed
+	}
+	dirs := []string{""} // those whose names begin the present one
+	for i, e := range l[1:] {
+		for !strings.HasPrefix(e.Name, dirs[len(dirs)-1]) {
+			dirs = dirs[:len(dirs)-1]
+		}
+		if e.Name <= l[i].Name || !slices.Contains(dirs, Parent(e.Name)) {
+			return nil, ErrMalformed
+		}
+		if e.Kind == Dir {
+			dirs = append(dirs, e.Name)
+		}
 	}
 	return l, nil
 }

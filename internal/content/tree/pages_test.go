@@ -43,7 +43,7 @@ func TestPagesRoundTrip(t *testing.T) {
 				l[i].ModTime = pick[int64](g, math.MinInt64, -1, 0, math.MaxInt64)
 			}
 		}
-		if got, err := transmit(l.Pages(nil)); err != nil || !slices.Equal(got, l) {
+		if got, err := transmit(l.Pages(nil)); err != nil || !areEqual(got, l) {
 			return fmt.Errorf("got %v and error %v, want %v", got, err, l)
 		}
 		return nil
@@ -61,6 +61,7 @@ func TestAChangeAffectsOnlyItsPage(t *testing.T) {
 		at, limit := pick(g, 1+g.IntN(len(l)-1), len(l)-1), 1
 		switch g.IntN(3) {
 		case 0:
+			l[at] = new(*l[at])
 			l[at].ModTime++
 		case 1:
 			l = slices.Delete(l, at, at+1)
@@ -76,7 +77,7 @@ func TestAChangeAffectsOnlyItsPage(t *testing.T) {
 		}
 		old = pages
 	}
-	check.Equal(t, "the listing arrives", slices.Equal(check.Must(transmit(old)), l), true)
+	check.Equal(t, "the listing arrives", areEqual(check.Must(transmit(old)), l), true)
 }
 
 func TestAPageIsLimited(t *testing.T) {
@@ -86,7 +87,7 @@ func TestAPageIsLimited(t *testing.T) {
 	}
 	pages := l.Pages(nil)
 	check.Equal(t, "the entries of the first page", len(pages[0].Entries), maxPage)
-	check.Equal(t, "the listing arrives", slices.Equal(check.Must(transmit(pages)), l), true)
+	check.Equal(t, "the listing arrives", areEqual(check.Must(transmit(pages)), l), true)
 	_, err := ParsePage(slices.Concat(pages[0].Data, pages[1].Data))
 	check.Equal(t, "the error of a longer page", err, ErrMalformed)
 }
@@ -127,7 +128,7 @@ func FuzzParsePage(f *testing.F) {
 		if err != nil {
 			return
 		}
-		check.Equal(t, "it survives another round trip", slices.Equal(check.Must(transmit(l.Pages(nil))), l), true)
+		check.Equal(t, "it survives another round trip", areEqual(check.Must(transmit(l.Pages(nil))), l), true)
 		check.Equal(t, "the deletions in an empty copy", len(NewPlan(l, nil, plainPolicy()).Delete), 0)
 	})
 }

@@ -30,7 +30,7 @@ type Pair struct {
 type Plan struct {
 	// The changes, in the order in which they must be made.
 	Mark     []*Entry  // the sender's directories that lack the mark of this mirror, or of their disk
-	Restrict []Entry   // directories that lose permissions
+	Restrict []*Entry  // directories that lose permissions
 	Clear    []Removal // entries whose place the source needs, each directory after its entries
 	Put      []Put
 	Touch    []Pair    // files that need another mode, time or receipt
@@ -131,7 +131,7 @@ func (p *planner) findContent(pairs []Pair, local []Local) {
 func match(source Listing, local []Local) (pairs []Pair, unmatched []*Local) {
 	pairs = make([]Pair, len(source))
 	for i := range source {
-		pairs[i].Entry = &source[i]
+		pairs[i].Entry = source[i]
 	}
 	at := 0
 	for i := range local {
@@ -157,7 +157,7 @@ func (p *planner) nearest(name string) *Entry {
 			return e
 		}
 	}
-	return &p.source[0]
+	return p.source[0]
 }
 
 // hold keeps the directories of a name from gaining permissions.
@@ -268,7 +268,7 @@ func (p *planner) addEntry(pair Pair) {
 
 func (p *planner) hasEntries(dir string) bool {
 	from, to := p.source.within(dir)
-	return slices.ContainsFunc(p.source[from:to], func(e Entry) bool {
+	return slices.ContainsFunc(p.source[from:to], func(e *Entry) bool {
 		return (e.Kind == File || e.Kind == Dir) && !p.Ignores(e.Name, e.Kind == Dir)
 	})
 }
@@ -359,7 +359,7 @@ func (p *planner) addDir(pair Pair) {
 		return
 	}
 	if wanted&(l.Mode|ownerBits) != l.Mode {
-		p.Restrict = append(p.Restrict, *cmp.Or(p.Dirs[e.Name], e))
+		p.Restrict = append(p.Restrict, cmp.Or(p.Dirs[e.Name], e))
 	}
 	switch {
 	case gains && p.isHeld[e.Name]:

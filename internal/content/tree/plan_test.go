@@ -319,7 +319,7 @@ func TestTheEmptyDirectoriesOfAMissingDiskOrAnotherSenderStay(t *testing.T) {
 }
 
 func TestAnotherSourceLosesStrandedFilesButNoDirectory(t *testing.T) {
-	for want, stranded := range map[bool]Entry{true: file("a", 2), false: dir("a")} {
+	for want, stranded := range map[bool]*Entry{true: file("a", 2), false: dir("a")} {
 		local := copyOf(Listing{dir(""), stranded})
 		local[1].LostDisk = "lost"
 		check.Equal(t, "it loses a file", NewPlan(Listing{dir("")}, local, plainPolicy()).Loses(), want)

@@ -43,24 +43,28 @@ func (g generator) name() string {
 }
 
 // file returns a file with one of a few contents. Content 0 is empty, and 1 is a link.
-func file(name string, content int) Entry {
-	e := Entry{Name: name, Size: int64(content), Mode: 0o644, Digest: sha256.Sum256([]byte{byte(content)})}
+func file(name string, content int) *Entry {
+	e := &Entry{Name: name, Size: int64(content), Mode: 0o644, Digest: sha256.Sum256([]byte{byte(content)})}
 	if content == 1 {
 		e.Digest = treeentry.LinkDigest("x")
 	}
 	return e
 }
 
-func dir(name string) Entry { return Entry{Name: name, Kind: Dir, Mode: 0o755} }
+func dir(name string) *Entry { return &Entry{Name: name, Kind: Dir, Mode: 0o755} }
 
-func (g generator) entry(name string) Entry {
+func (g generator) entry(name string) *Entry {
 	if name == "" || g.oneIn(3) {
-		return Entry{Name: name, Kind: Dir, Mode: pick[fs.FileMode](g, 0o755, 0o755, 0o700, 0o750, 0o705)}
+		return &Entry{Name: name, Kind: Dir, Mode: pick[fs.FileMode](g, 0o755, 0o755, 0o700, 0o750, 0o705)}
 	}
 	e := file(name, g.IntN(6))
 	e.Mode = pick[fs.FileMode](g, 0o644, 0o644, 0o600)
 	e.ModTime = g.Int64N(2)
 	return e
+}
+
+func areEqual(a, b Listing) bool {
+	return slices.EqualFunc(a, b, func(a, b *Entry) bool { return *a == *b })
 }
 
 // isWithin reports whether name is top, or below it.
@@ -70,20 +74,20 @@ func isWithin(name, top string) bool {
 
 // edit returns a listing with some entries of l replaced, removed or added.
 func (g generator) edit(l Listing, count int) Listing {
-	entries := map[string]Entry{"": g.entry("")}
+	entries := map[string]*Entry{"": g.entry("")}
 	for _, e := range l {
-		entries[e.Name] = e
+		entries[e.Name] = new(*e)
 	}
 	for range count {
 		e, isRemoved := g.entry(g.name()), len(l) > 0 && g.oneIn(3)
 		if isRemoved || e.Kind != Dir {
-			maps.DeleteFunc(entries, func(name string, _ Entry) bool { return isWithin(name, e.Name) })
+			maps.DeleteFunc(entries, func(name string, _ *Entry) bool { return isWithin(name, e.Name) })
 		}
 		if isRemoved {
 			continue
 		}
 		entries[e.Name] = e
-		for name := Parent(e.Name); entries[name].Kind != Dir; name = Parent(name) {
+		for name := Parent(e.Name); entries[name] == nil || entries[name].Kind != Dir; name = Parent(name) {
 			entries[name] = dir(name)
 		}
 	}
@@ -97,7 +101,7 @@ func (g generator) unsettle(l Listing) {
 	for i := range l {
 		if l[i].Kind == File && g.oneIn(4) {
 			if l[i].Kind = pick(g, Fresh, Growing, Unknown); l[i].Kind == Unknown {
-				l[i] = Entry{Name: l[i].Name, Kind: Unknown}
+				l[i] = &Entry{Name: l[i].Name, Kind: Unknown}
 			}
 		}
 	}
@@ -106,7 +110,7 @@ func (g generator) unsettle(l Listing) {
 // copyOf returns the copy that a mirror would have made of l.
 func copyOf(l Listing) (local []Local) {
 	for _, e := range l {
-		local = append(local, Local{Entry: e, Owner: Own, Mark: Marked})
+		local = append(local, Local{Entry: *e, Owner: Own, Mark: Marked})
 	}
 	return local
 }

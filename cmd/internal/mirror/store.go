@@ -15,8 +15,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
@@ -304,9 +302,18 @@ func (a *applier) stream(ctx context.Context, puts []tree.Put) error {
 			wants[i].Offset = filemq.Within(p.Have, 0)
 		}
 	}
-	var commits errgroup.Group
-	commits.SetLimit(a.writers())
-	err := a.Origin(ctx, wants, func(i int, content io.Reader) {
+	commits := make(chan func())
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	defer close(commits)
+	for range min(a.writers(), len(puts)) { // A new goroutine for each file would have to grow its stack.
+		workers.Go(func() {
+			for commit := range commits {
+				commit()
+			}
+		})
+	}
+	return a.Origin(ctx, wants, func(i int, content io.Reader) {
 		put, offset := puts[i], wants[i].Offset
 		if a.isAppended(put) { // The digest shows whether the copy is a prefix.
 			old, release := a.openCopy(put.Name, nil, &put.Old.Entry)
@@ -319,12 +326,8 @@ func (a *applier) stream(ctx context.Context, puts []tree.Put) error {
 			a.finish(put, 0, err)
 			return
 		}
-		commits.Go(func() error {
-			a.finish(put, wants[i].Offset, commit())
-			return nil
-		})
+		commits <- func() { a.finish(put, wants[i].Offset, commit()) }
 	})
-	return cmp.Or(commits.Wait(), err)
 }
 
 var buffers = sync.Pool{New: func() any { return new([chunkSize]byte) }}

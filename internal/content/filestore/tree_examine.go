@@ -73,12 +73,23 @@ func (t *Tree) Examine(ctx context.Context, source tree.Listing, tops []string, 
 		}
 	}
 	x.readDigests()
+	x.noteSpellings()
 	slices.SortFunc(x.local, func(a, b tree.Local) int { return strings.Compare(a.Name, b.Name) })
 	x.addGone(tops)
 	if x.state != nil {
 		t.dirsState = x.state.Sum(nil)
 	}
 	return x.local, cmp.Or(ctx.Err(), t.Store.Moved())
+}
+
+// noteSpellings spares the commits from listing the directories again to check their spelling.
+func (x *examination) noteSpellings() {
+	x.Store.names.Lock()
+	defer x.Store.names.Unlock()
+	clear(x.Store.caseExact)
+	for _, dir := range x.dirs {
+		x.Store.caseExact[strings.TrimSuffix(dir, "/")] = true
+	}
 }
 
 // mountsIn returns the mount points below a directory.

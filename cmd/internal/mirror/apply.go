@@ -26,8 +26,10 @@ const (
 // An applier performs a plan.
 type applier struct {
 	*Round
-	session *Session
-	plan    *tree.Plan
+	session  *Session
+	plan     *tree.Plan
+	isReused map[tree.Digest]bool // the content that is copied to another name
+	reported int                  // the last Report.Has
 
 	mu           sync.Mutex
 	pending      map[string]string   // guarded by mu, like all below and Round.summary; the next Session.pending
@@ -48,7 +50,7 @@ type applier struct {
 // apply performs a plan for some entries of the source, and remembers in s what is left.
 func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source tree.Listing) error {
 	a := &applier{
-		Round: r, session: s, plan: plan, pending: map[string]string{},
+		Round: r, session: s, plan: plan, isReused: map[tree.Digest]bool{}, reported: r.summary.Had, pending: map[string]string{},
 		isHeld: map[string]bool{}, readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
 	}
 	defer a.unpin()
@@ -187,11 +189,15 @@ func (a *applier) keepReporting() (stop func()) {
 
 func (a *applier) flushResults() {
 	a.mu.Lock()
-	results := a.results
+	results, has := a.results, a.summary.Had+a.summary.Sent
 	a.results = nil
 	a.mu.Unlock()
 	for batch := range slices.Chunk(results, maxBatch) {
 		a.Report(Report{Results: batch})
+	}
+	if has != a.reported {
+		a.reported = has
+		a.Report(Report{Has: has})
 	}
 }
 
@@ -269,7 +275,7 @@ var errNotMoved = errors.New("cannot move a file of the user aside: see the perm
 // noteRemoved counts and reports a removal, if it was that of a delivered file.
 func (a *applier) noteRemoved(r tree.Removal) {
 	isCopy := r.Kind == tree.File && r.Owner != tree.User && !r.IsModified
-	if isCopy {
+	if isCopy && !a.isReused[r.Digest] {
 		a.mu.Lock()
 		a.summary.Deleted++
 		a.mu.Unlock()

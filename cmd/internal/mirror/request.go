@@ -42,7 +42,9 @@ type Result struct {
 
 // A Report is news of a round.
 type Report struct {
-	Needs       int64             `json:"needs,omitempty"` // the bytes of the files that the copy lacks
+	Needs       int64             `json:"needs,omitempty"`  // the bytes of the files that the copy lacks
+	Reuses      int               `json:"reuses,omitempty"` // the files that are about to be copied from other names
+	Has         int               `json:"has,omitempty"`    // Summary.Had and Summary.Sent so far
 	Results     []Result          `json:"results,omitempty"`
 	Differences []tree.Difference `json:"differences,omitempty"` // what a check has found
 	Summary     *Summary          `json:"summary,omitempty"`     // ends the round
@@ -51,8 +53,8 @@ type Report struct {
 // A Summary is the result of a round. Its numbers count files and links.
 type Summary struct {
 	Sent    int `json:"sent,omitempty"`
-	Had     int `json:"had,omitempty"` // under that name or another
-	Deleted int `json:"deleted,omitempty"`
+	Had     int `json:"had,omitempty"`     // under that name or another
+	Deleted int `json:"deleted,omitempty"` // except those whose content has moved to another name
 	Adopted int `json:"adopted,omitempty"`
 
 	Failed   int `json:"failed,omitempty"`

@@ -34,16 +34,17 @@ const (
 
 // store performs Plan.Clear and Plan.Put. An error means that the source is out of reach.
 func (a *applier) store(ctx context.Context) error {
-	var needs int64
+	news := Report{Has: a.summary.Had}
 	for _, put := range a.plan.Put {
-		if a.readers[put.From]++; put.From == "" {
-			needs += put.Size
+		if put.From == "" {
+			news.Needs += put.Size
+			continue
 		}
+		news.Reuses++
+		a.readers[put.From]++
+		a.isReused[put.Digest] = true
 	}
-	delete(a.readers, "")
-	if needs > 0 {
-		a.Report(Report{Needs: needs})
-	}
+	a.Report(news)
 	defer a.keepReporting()()
 	a.dropPartials(ctx)
 	todo := a.reuse(ctx, a.plan.Put, false)

@@ -144,6 +144,7 @@ func TestStandingMirrorFollowsItsSource(t *testing.T) {
 	hosttest.WriteFile(t, l.src+"/a", "new")
 	clitest.StartReceiver(t, l.port, filepath.Dir(l.copy), "lab", "--archive")
 	hosttest.AwaitFile(t, l.copy+"/a", "new")
+	check.Equal(t, "it reports that", p.Stderr.Await("has resumed"), true)
 	hosttest.AwaitMode(t, l.copy+"/e", hosttest.Gone)
 	clitest.WantEnd(t, p, p.Interrupt(), 0)
 }

@@ -188,14 +188,14 @@ func (p *Job) interrupted(st content.Stats, out *transfer.Printer) error {
 	if isDone := err == nil && p.isComplete(); p.Stay || isDone {
 		return err
 	}
-	return errors.Join(p.errStopped(), err)
+	return errors.Join(p.errStopped(p.title()), err)
 }
 
-// errStopped returns the error of a single run that was canceled.
-func (p *Job) errStopped() error {
+// errStopped returns the error of a single run that was canceled while some files were outstanding.
+func (p *Job) errStopped(files string) error {
 	advice := "run the command again to resume"
 	if p.Reinstall { // another run would reinstall on every selected device
 		advice = "to resume, pass only the devices that did not confirm to --expect"
 	}
-	return fmt.Errorf("stopped before %s reached every receiver; %s", p.title(), advice)
+	return fmt.Errorf("stopped before %s reached every receiver; %s", files, advice)
 }

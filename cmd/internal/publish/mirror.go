@@ -79,9 +79,9 @@ func (p *Job) RunMirror(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch
 func (r *mirrorRun) run(ctx context.Context) error {
 	running, stop := context.WithCancelCause(ctx)
 	r.stop = stop
+	r.work.Go(func() { r.showProgress(running) })
 	err := r.scanSources(running)
 	if err == nil {
-		r.work.Go(func() { r.showProgress(running) })
 		err = r.serve(running)
 	}
 	stop(cmp.Or(err, console.ErrStop))
@@ -96,7 +96,7 @@ func (r *mirrorRun) run(ctx context.Context) error {
 	case ctx.Err() != nil && r.Check:
 		return errors.New("stopped before all copies were checked")
 	case ctx.Err() != nil && !r.hasSucceeded():
-		return errors.Join(r.errStopped(), r.printVerdicts(r.out, r.verdicts(), false))
+		return errors.Join(r.errStopped(r.outstanding()), r.printVerdicts(r.out, r.verdicts(), false))
 	case ctx.Err() == nil && !errors.Is(err, console.ErrStop):
 		return err
 	case r.Check:
@@ -275,10 +275,17 @@ func (r *mirrorRun) showProgress(ctx context.Context) {
 			before = have
 			r.needs = 0
 		}
-		if r.needs > 0 {
-			if err := r.out.Progress(r.title(), min(have-before, r.needs), r.needs, r.json("PROGRESS", &st)); err != nil {
-				r.stop(err)
-			}
+		var err error
+		switch {
+		case r.needs > 0:
+			err = r.out.Progress(r.title(), min(have-before, r.needs), r.needs, r.json("PROGRESS", &st))
+		case !r.Stay && r.mirrored.Load() == 0:
+			err = r.out.Status("reading the source")
+		case !isIdle:
+			err = r.out.Status(fmt.Sprintf("%s: %d done", r.title(), r.confirmed()))
+		}
+		if err != nil {
+			r.stop(err)
 		}
 		r.mu.Unlock()
 	}
@@ -286,11 +293,8 @@ func (r *mirrorRun) showProgress(ctx context.Context) {
 
 // stats returns the counters of all receivers. The caller must hold mu.
 func (r *mirrorRun) stats() content.Stats {
-	st, has := r.content.Stats(), 0
+	st := r.content.Stats()
 	for _, peer := range r.peers {
-		if peer.result != nil {
-			has += peer.result.has
-		}
 		if !peer.hasLeft {
 			st.Clients++
 		}
@@ -300,8 +304,16 @@ func (r *mirrorRun) stats() content.Stats {
 	}
 	st.SentBytes += r.sender.SentBytes()
 	st.Sent = uint64(r.sent)
-	st.Had = uint64(max(0, has-r.sent))
+	st.Had = uint64(max(0, r.confirmed()-r.sent))
 	return st
+}
+
+// confirmed adds up the files that the receivers have reported. The caller must hold mu.
+func (r *mirrorRun) confirmed() (files int) {
+	for _, peer := range r.peers {
+		files += peer.has
+	}
+	return files
 }
 
 // deletions returns the end of the summary.

@@ -37,6 +37,7 @@ type mirrorPeer struct {
 	// These are guarded by mirrorRun.mu.
 	groups          []string
 	isBusy, hasLeft bool
+	has             int         // the files that it has reported in its latest attempt
 	result          *peerResult // nil until an attempt is complete
 }
 

@@ -130,6 +130,18 @@ func TestAMirrorFailsIfItsReceiverLeavesHalfway(t *testing.T) {
 	})
 }
 
+func TestAStoppedMirrorCountsOnlyTheOutstandingFiles(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.writeMany(3)
+		s.write("movie", randomText(1, 500_000))
+		nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --mirror")
+		s.lan.SetLink(p.Host, nas.Host, slowLink)
+		time.Sleep(20 * time.Second)
+		p.Stop()
+		p.wantExit(t, 1, "stopped before 1 of 4 files reached every receiver")
+	})
+}
+
 func TestAMirrorResumesSoonAfterItsSenderRestarts(t *testing.T) {
 	long.Only(t)
 	for name, interrupt := range interruptions {
@@ -271,12 +283,13 @@ func TestRenamedContentIsNotSentAgain(t *testing.T) {
 			check.NoError(t, os.Rename(filepath.Join(s.source, from), filepath.Join(s.source, to)))
 		}
 		rename("photos", "album")
-		s.limitTraffic(p, nas, 100_000, func() { p.runAgain(t) })
+		s.limitTraffic(p, nas, 100_000, func() { p.runAgain(t, "REUSING   100 files at nas") })
+		p.wantText(t, "DELETED", false)
 		for i := 3; i > 0; i-- {
 			rename(logs[i-1], logs[i])
 		}
 		s.write("log", "new")
-		s.limitTraffic(p, nas, 100_000, func() { p.runAgain(t) })
+		s.limitTraffic(p, nas, 100_000, func() { p.runAgain(t, "REUSING   3 files at nas") })
 		check.Equal(t, "the copy is equal", hosttest.Tree(t, nas.path("")) == hosttest.Tree(t, s.source), true)
 	})
 }

@@ -102,6 +102,21 @@ func (r *mirrorRun) hasSucceeded() bool {
 	return len(r.peers) > 0 && len(r.peersWith(isOpen))+len(r.absentDevices()) == 0
 }
 
+// outstanding describes what the receiver that is furthest behind has not confirmed.
+func (r *mirrorRun) outstanding() string {
+	all, lacks := int(r.mirrored.Load()), 0
+	for _, peer := range r.peers {
+		lacks = max(lacks, all*max(1, len(peer.groups))-peer.has)
+	}
+	switch {
+	case lacks >= all || len(r.peers) == 0 || len(r.absentDevices()) > 0:
+		return "the mirror"
+	case lacks == 0:
+		return "the last changes"
+	}
+	return fmt.Sprintf("%d of %s", lacks, r.title())
+}
+
 func (r *mirrorRun) warnOfUnreachable() {
 	for _, text := range r.unreachable(r.node) {
 		lookup.Warn(r.Stderr, text)

@@ -71,10 +71,12 @@ func (r *peerRound) note(news *mirror.Report) {
 		}
 		r.result.differences = append(r.result.differences, jsonDifference{Group: r.group, File: file, Kind: d.Kind})
 	}
-	if news.Needs > 0 {
-		r.needs += news.Needs
-		r.peer.isBusy = true
+	r.needs += news.Needs
+	r.peer.isBusy = r.peer.isBusy || news.Needs > 0 || news.Reuses > 0
+	if news.Has > 0 {
+		r.peer.has = r.result.has + news.Has
 	}
+	r.printChange("REUSING", news.Reuses, ", which has the content under another name")
 	for _, result := range news.Results {
 		r.noteResult(result)
 	}
@@ -129,7 +131,7 @@ const maxWarnings = 20
 func (r *peerRound) noteSummary(s *mirror.Summary) {
 	res := r.result
 	res.has += s.Had + s.Sent
-	res.hasChanged = res.hasChanged || s.Deleted > 0
+	r.peer.has = res.has
 	res.hasWarnings = res.hasWarnings || len(s.Warnings) > 0
 	if s.Failed+s.Declined > 0 {
 		res.fail(r.tree.name, "some files were not stored", s.Failed == 0)
@@ -142,17 +144,21 @@ func (r *peerRound) noteSummary(s *mirror.Summary) {
 	if s.Unnamed > 0 {
 		res.differences = append(res.differences, jsonDifference{Group: r.group, File: r.tree.name + "/", Kind: tree.Extra, Count: s.Unnamed})
 	}
-	if s.Deleted > 0 {
-		r.deleted += s.Deleted
-		r.out.Linef("%s %-9s %s at %s", r.out.Clock(), "DELETED", console.Count(s.Deleted, "file"), r.peer.label)
-	}
-	if s.Adopted > 0 {
-		r.out.Linef("%s %-9s %s at %s", r.out.Clock(), "ADOPTED", console.Count(s.Adopted, "file"), r.peer.label)
-	}
+	r.deleted += s.Deleted
+	r.printChange("DELETED", s.Deleted, "")
+	r.printChange("ADOPTED", s.Adopted, "")
 	for _, text := range s.Warnings[:min(len(s.Warnings), maxWarnings)] {
 		if text = usertext.Truncate(text, engine.MaxReason); r.peer.isNews(text) {
 			lookup.Warn(r.Stderr, r.peer.label+": "+console.Escape(text))
 		}
+	}
+}
+
+// printChange prints a line about some files of the copy, unless there are none.
+func (r *peerRound) printChange(kind string, files int, more string) {
+	if files > 0 {
+		r.result.hasChanged = true
+		r.out.Linef("%s %-9s %s at %s%s", r.out.Clock(), kind, console.Count(files, "file"), r.peer.label, more)
 	}
 }
 

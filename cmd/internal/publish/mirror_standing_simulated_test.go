@@ -63,6 +63,22 @@ func TestAStandingMirrorFollowsAGrowingFile(t *testing.T) {
 	})
 }
 
+func TestAStandingMirrorResumesAsSoonAsItsSourceReturns(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.writeMany(2)
+		nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --mirror --stay")
+		time.Sleep(5 * time.Second)
+		check.NoError(t, os.Rename(s.source, s.source+".away"))
+		time.Sleep(3 * time.Second)
+		p.wantText(t, "publishing is paused", true)
+		check.NoError(t, os.Remove(s.source+".away/f1"))
+		check.NoError(t, os.Rename(s.source+".away", s.source))
+		time.Sleep(3 * time.Second)
+		p.wantText(t, "has resumed", true)
+		nas.wantTree(t, "f0=0")
+	})
+}
+
 func TestAStandingMirrorWaitsForAFileThatIsRewritten(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.write("db", "settled")

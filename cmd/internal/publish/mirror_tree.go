@@ -135,10 +135,15 @@ func (r *mirrorRun) scanSources(ctx context.Context) error {
 			continue
 		}
 		r.work.Go(func() {
+			wasPaused := false
 			for snapshot, err := range t.Follow(ctx) {
-				if r.noteScan(t, snapshot); err != nil {
+				if err != nil {
 					r.warn("publishing is paused: " + console.Escape(err.Error()))
+				} else if wasPaused {
+					r.print(func() { fmt.Fprintln(r.Stderr, "zyre: publishing of", console.Escape(t.Dir), "has resumed") })
 				}
+				wasPaused = err != nil
+				r.noteScan(t, snapshot)
 			}
 		})
 	}

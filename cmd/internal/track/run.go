@@ -80,12 +80,16 @@ func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 	defer scanner.Wait()
 	defer cancel()
 	scanner.Go(func() {
+		wasPaused := false
 		for snapshot, err := range r.src.Follow(ctx) {
 			r.src.report(r.src.skipped)
 			if err != nil && !r.src.isMoved() {
 				r.startClock()
 				r.src.Log.Warn("copying and deletions are paused", "error", err)
+			} else if err == nil && wasPaused {
+				r.src.Log.Warn("copying has resumed")
 			}
+			wasPaused = err != nil
 			latest.Store(snapshot)
 			clock.Wake(changed)
 		}

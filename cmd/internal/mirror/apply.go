@@ -7,12 +7,12 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 
@@ -33,7 +33,6 @@ type applier struct {
 
 	mu           sync.Mutex
 	pending      map[string]string   // guarded by mu, like all below and Round.summary; the next Session.pending
-	isHeld       map[string]bool     // the directories that still contain something that was to go
 	results      []Result            // not reported yet
 	created      []string            // empty directories
 	readers      map[string]int      // for each copy, the puts that read it, and have not succeeded
@@ -51,7 +50,7 @@ type applier struct {
 func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source tree.Listing) error {
 	a := &applier{
 		Round: r, session: s, plan: plan, isReused: map[tree.Digest]bool{}, reported: r.summary.Had, pending: map[string]string{},
-		isHeld: map[string]bool{}, readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
+		readers: map[string]int{}, pinned: map[string]*os.File{}, removed: map[*tree.Local]bool{},
 	}
 	defer a.unpin()
 	a.noteUnplanned(source)
@@ -61,7 +60,7 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	for _, e := range plan.Restrict {
 		a.end(e, r.Tree.SetDir(e, false))
 	}
-	each(ctx, plan.Touch, maxWrites, func(pair tree.Pair) {
+	filestore.Each(ctx, plan.Touch, maxWrites, func(pair tree.Pair) {
 		if err := r.Tree.Touch(ctx, a.entry(pair.Entry), pair); err != nil {
 			a.end(pair.Entry, err)
 			a.hold(pair.Name)
@@ -85,25 +84,11 @@ func (r *Round) apply(ctx context.Context, s *Session, plan *tree.Plan, source t
 	s.previous = r.Listing
 	s.disks = r.Tree.Disks
 	s.pending = a.pending
-	if r.due == nil {
+	if r.changed == nil {
 		r.feeder.IsSettled = !a.hasLeftovers
 		return r.record()
 	}
 	return nil
-}
-
-// each calls do for the items, up to limit at a time, until ctx is done.
-func each[T any](ctx context.Context, items []T, limit int, do func(T)) {
-	var taken atomic.Int64
-	var workers sync.WaitGroup
-	for range min(limit, len(items)) {
-		workers.Go(func() {
-			for n := taken.Add(1); n <= int64(len(items)) && ctx.Err() == nil; n = taken.Add(1) {
-				do(items[n-1])
-			}
-		})
-	}
-	workers.Wait()
 }
 
 // entry converts an entry for the store.
@@ -134,7 +119,7 @@ func (a *applier) noteUnplanned(source tree.Listing) {
 
 var errWaiting = errors.New("it keeps changing")
 
-// end records that an entry has failed, unless err is nil. The user hears of each reason once.
+// end records that an entry has failed, unless err is nil. Each reason is reported to the user once.
 func (a *applier) end(e *tree.Entry, err error) {
 	if err == nil {
 		return
@@ -142,7 +127,7 @@ func (a *applier) end(e *tree.Entry, err error) {
 	result := Result{Name: e.Name, Outcome: Failed, Reason: err.Error()}
 	a.mu.Lock()
 	switch isStale := errors.Is(err, filemq.ErrContent) || errors.Is(err, filemq.ErrChanged); {
-	case errors.Is(err, context.Canceled): // That is no fault of the entry, but the round is incomplete.
+	case errors.Is(err, context.Canceled): // The entry has not failed, but the round is incomplete.
 		a.canceled = err
 		a.mu.Unlock()
 		return
@@ -172,12 +157,11 @@ func (a *applier) end(e *tree.Entry, err error) {
 
 // keepReporting reports the new results at intervals until stop is called, so that no write waits for the sender.
 func (a *applier) keepReporting() (stop func()) {
-	const interval = 100 * time.Millisecond
 	stopped := make(chan struct{})
 	go func() {
 		for {
 			select {
-			case <-time.After(interval):
+			case <-time.After(progressInterval):
 				a.flushResults()
 			case stopped <- struct{}{}:
 				return
@@ -205,10 +189,7 @@ func (a *applier) flushResults() {
 func (a *applier) hold(name string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	for name != "" {
-		name = tree.Parent(name)
-		a.isHeld[name] = true
-	}
+	a.plan.Hold(name)
 }
 
 // keep leaves the removal of an entry to a later round.
@@ -235,11 +216,12 @@ func (a *applier) removeSurplus(ctx context.Context) {
 
 // remove performs removals: the files concurrently, and then the directories in order.
 func (a *applier) remove(ctx context.Context, all []tree.Removal) {
-	isDir := func(r tree.Removal) bool { return r.Kind == tree.Dir }
-	each(ctx, slices.DeleteFunc(slices.Clone(all), isDir), maxWrites, func(r tree.Removal) { a.removeOne(ctx, r) })
-	each(ctx, slices.DeleteFunc(slices.Clone(all), func(r tree.Removal) bool { return !isDir(r) }), 1, func(r tree.Removal) { a.removeOne(ctx, r) })
+	remove := func(r tree.Removal) { a.removeOne(ctx, r) }
+	filestore.Each(ctx, slices.DeleteFunc(slices.Clone(all), func(r tree.Removal) bool { return r.Kind == tree.Dir }), maxWrites, remove)
+	filestore.Each(ctx, all, 1, remove)
 }
 
+// removeOne performs a removal, unless that has been tried.
 func (a *applier) removeOne(ctx context.Context, r tree.Removal) {
 	a.mu.Lock()
 	isDone := a.removed[r.Local]
@@ -252,7 +234,7 @@ func (a *applier) removeOne(ctx context.Context, r tree.Removal) {
 	switch {
 	case err == nil:
 		a.noteRemoved(r)
-	case errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV): // It stays for good.
+	case errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV): // No retry would remove it.
 		a.hold(r.Name)
 		if r.Owner == tree.Own {
 			a.mu.Lock()
@@ -291,7 +273,7 @@ func (a *applier) open(ctx context.Context) {
 	for _, pair := range a.plan.Open {
 		switch {
 		case a.changed != nil && !a.changed[pair.Name]:
-		case a.isHeld[pair.Name] || ctx.Err() != nil:
+		case a.plan.IsHeld[pair.Name] || ctx.Err() != nil:
 			a.pending[pair.Name] = ""
 		default:
 			a.end(pair.Entry, a.Tree.SetDir(pair.Entry, true))

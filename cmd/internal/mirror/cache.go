@@ -32,7 +32,7 @@ func (c *listingCache) load(ids []byte) (pages tree.Pages) {
 	c.size = len(rest)
 	for data, ok := appendfile.ParseFrame(rest); ok; data, ok = appendfile.ParseFrame(rest) {
 		if id := tree.IDOf(data); isWanted[id] && !c.has[id] {
-			if page, err := parsePage(data); err == nil {
+			if page, err := tree.ParsePage(data); err == nil {
 				pages = append(pages, page)
 				c.has[id] = true
 			}

@@ -31,7 +31,7 @@ func (r *Round) describe(plan *tree.Plan) {
 	}
 	s, top := &r.summary, r.Top
 	s.Had = plan.Same
-	s.warnOfKept("because the original disk is no longer mounted there", top, unmounted)
+	s.warnOfKept("because the original disk has been unmounted", top, unmounted)
 	s.warnOfKept("because it is not a copy", top, users)
 	why := "the copy was modified"
 	if r.IsPlain {
@@ -46,7 +46,7 @@ func (r *Round) describe(plan *tree.Plan) {
 	if r.IsAudit {
 		s.warn("%s was changed in the copy, and stays so until it changes at the source, or either end restarts", top, plan.Drifted)
 	}
-	if r.due == nil && r.Previous == nil {
+	if r.changed == nil && r.Previous == nil {
 		s.warn("--mirror will not update or delete %s: the content is right, but did not come from this sender. "+
 			"To hand the directory over, restart that receiver with --adopt (if it has that flag already, run it once without it first)", top, plan.Unowned)
 	}
@@ -92,6 +92,8 @@ func (r *Round) whyBlocked(pair tree.Pair) error {
 	l := pair.Old
 	isFile := l != nil && l.Kind == tree.File && pair.Kind != tree.Dir
 	switch {
+	case l != nil && l.IsUnreadable():
+		return errors.New("the receiver cannot read its copy: check the permissions and the disk there, or remove that copy")
 	case isFile && l.Owner == tree.Other:
 		return errtext.New("another sender has delivered the file of that name: choose another name with --as, or replace it with zyre publish --force", fileguard.ErrForeign)
 	case isFile && l.Owner != tree.User && !r.policy.Overwrite:

@@ -95,11 +95,7 @@ func (d *Digests) remember(name string, r digestRecord) {
 }
 
 // Distrust makes the next scan read all files.
-func (d *Digests) Distrust() {
-	for _, name := range d.Names() {
-		d.forget(name)
-	}
-}
+func (d *Digests) Distrust() { d.forgetAll(true) }
 
 // forget makes the next scan read a file again, even in another run.
 func (d *Digests) forget(name string) {
@@ -111,13 +107,14 @@ func (d *Digests) forget(name string) {
 	}
 }
 
-// forgetUnsure makes the next scan read the files whose versions may have missed a write.
-func (d *Digests) forgetUnsure() {
+// forgetAll makes the next scan read the files whose versions may have missed a write and, with evenSure, the others.
+func (d *Digests) forgetAll(evenSure bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for name, r := range d.records {
-		if !r.isSure {
+		if evenSure || !r.isSure {
 			d.records[name] = digestRecord{}
+			d.isUnsaved = d.isUnsaved || r.isSure
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 const (
@@ -155,44 +156,36 @@ func (d *sourceDir) openFile(e *tree.Entry) (file *os.File, err error) {
 	return file, nil
 }
 
-// A sourceFile is the content of an entry. Reading it fails once the file has changed, other than by growing.
-type sourceFile struct {
-	file  *os.File // nil for a link
-	link  *strings.Reader
-	entry *tree.Entry
-}
-
-func (d *sourceDir) open(e *tree.Entry) (*sourceFile, error) {
+// open returns the content of an entry.
+func (d *sourceDir) open(e *tree.Entry) (hooks.Readable, error) {
 	if !e.IsLink() {
 		file, err := d.openFile(e)
-		return &sourceFile{file: file, entry: e}, err
+		return sourceFile{file, e}, err
 	}
 	target, err := d.readLink(e.Name)
 	if err == nil && treeentry.LinkDigest(target) != e.Digest {
 		err = filemq.ErrChanged
 	}
-	return &sourceFile{link: strings.NewReader(target), entry: e}, err
+	return sourceLink{strings.NewReader(target)}, err
 }
 
-// ReadAt implements io.ReaderAt.
-func (f *sourceFile) ReadAt(p []byte, off int64) (int, error) {
-	if f.file == nil {
-		return f.link.ReadAt(p, off)
-	}
-	n, err := io.NewSectionReader(f.file, 0, f.entry.Size).ReadAt(p, off)
-	info, statErr := f.file.Stat()
+type sourceLink struct{ io.ReaderAt }
+
+func (sourceLink) Close() error { return nil }
+
+// A sourceFile is an open file whose ReadAt fails once it has changed, other than by growing.
+type sourceFile struct {
+	*os.File
+	entry *tree.Entry
+}
+
+func (f sourceFile) ReadAt(p []byte, off int64) (int, error) {
+	n, err := io.NewSectionReader(f.File, 0, f.entry.Size).ReadAt(p, off)
+	info, statErr := f.Stat()
 	if statErr != nil || (info.Size() <= f.entry.Size && f.entry.Kind == tree.File && framing.FileTime(info.ModTime()) != f.entry.ModTime) {
 		return 0, filemq.ErrChanged
 	}
 	return n, err
-}
-
-// Close implements io.Closer.
-func (f *sourceFile) Close() error {
-	if f.file == nil {
-		return nil
-	}
-	return f.file.Close()
 }
 
 // A Want asks for the bytes of a file from an offset on.
@@ -202,7 +195,7 @@ type Want struct {
 }
 
 // An Origin calls each with the content of every wanted file, in order. That ends early if the file has changed.
-// An error means that the source as a whole is out of reach.
+// An error means that the source as a whole is unreachable.
 type Origin func(ctx context.Context, wants []Want, each func(i int, content io.Reader)) error
 
 // Read is the Origin for the directory of the snapshot.
@@ -216,7 +209,7 @@ func (s *Snapshot) Read(ctx context.Context, wants []Want, each func(i int, cont
 		w := wants[i]
 		f, err := dir.open(w.Entry)
 		if err != nil {
-			each(i, changedFile{})
+			each(i, strings.NewReader("")) // The next scan reports the reason.
 			continue
 		}
 		each(i, disk.Cancelable(ctx, io.NewSectionReader(f, w.Offset, w.Size-w.Offset)))
@@ -224,8 +217,3 @@ func (s *Snapshot) Read(ctx context.Context, wants []Want, each func(i int, cont
 	}
 	return ctx.Err()
 }
-
-// changedFile is the content of a file that is no longer as it was listed.
-type changedFile struct{}
-
-func (changedFile) Read([]byte) (int, error) { return 0, filemq.ErrChanged }

@@ -70,8 +70,8 @@ type keptSession struct {
 	Session
 	id      string
 	peer    zyre.ID
-	pages   tree.Pages   // those of the last request
-	listing tree.Listing // likewise
+	pages   tree.Pages // those of the last request
+	entries int        // in them
 	cache   listingCache
 	files   int // about how many the copy has
 }
@@ -170,7 +170,7 @@ func (r *Receiver) perform(ctx context.Context, call *service.Request, req *Requ
 		}
 	}
 	summary, err := round.Run(ctx, &s.Session)
-	if err == nil && round.due == nil {
+	if err == nil && round.changed == nil {
 		s.files = summary.Had
 	}
 	if err == nil {
@@ -245,7 +245,7 @@ func (r *Receiver) keep(s *keptSession) {
 	const sessionCost = 1000 // entries; it limits their number
 	entries := 0
 	for i, s := range slices.Backward(r.sessions) {
-		if entries += sessionCost + len(s.previous) + len(s.listing); entries > maxKeptEntries {
+		if entries += sessionCost + len(s.previous) + s.entries; entries > maxKeptEntries {
 			r.sessions = slices.Delete(r.sessions, 0, i+1)
 			return
 		}

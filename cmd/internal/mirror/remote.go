@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
@@ -9,7 +8,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/content/packing"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -21,6 +19,7 @@ const (
 	// MaxEntries is the Source.MaxEntries of a Sender.
 	MaxEntries      = 100_000
 	maxListingBytes = 64 << 20
+	maxPageBytes    = 5 << 20 // more than the longest page has
 )
 
 // errUnreachable means that a request to the sender has failed.
@@ -63,9 +62,6 @@ func (r remote) read(ctx context.Context, wants []Want, each func(i int, content
 // update returns the listing whose pages have the given IDs. It requests only those that neither the session nor the
 // cache has.
 func (s *keptSession) update(ctx context.Context, from remote, ids []byte) (tree.Listing, error) {
-	if len(ids) > 0 && bytes.Equal(ids, s.pages.IDs()) {
-		return s.listing, nil
-	}
 	count := len(ids) / len(tree.PageID{})
 	if count > 2*MaxEntries {
 		return nil, tree.ErrMalformed
@@ -78,65 +74,42 @@ func (s *keptSession) update(ctx context.Context, from remote, ids []byte) (tree
 	for _, page := range old {
 		known[page.ID] = page
 	}
-	pages, size := make(tree.Pages, count), listingSize{}
-	var missing []int
-	for i := range pages {
-		if pages[i] = known[tree.PageID(ids[i*len(tree.PageID{}):])]; pages[i].Data == nil {
-			missing = append(missing, i)
-		}
-		if size.add(&pages[i]); size.isTooLarge() {
-			return nil, tree.ErrMalformed
-		}
-	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	err := from.get(ctx, getPages, len(missing), func(i int) []int64 { return []int64{int64(missing[i])} }, func(i int, item io.Reader) {
-		if ctx.Err() != nil {
-			return
+	pages, entries, size := make(tree.Pages, count), 0, 0
+	add := func(i int, page tree.Page) {
+		pages[i] = page
+		entries += len(page.Entries)
+		size += len(page.Data)
+		for _, e := range page.Entries {
+			size += len(e.Name)
 		}
-		data, readErr := io.ReadAll(io.LimitReader(item, maxPageBytes))
-		page, err := parsePage(data)
-		pages[missing[i]] = page
-		if size.add(&page); readErr == nil && (err != nil || size.isTooLarge()) {
+		if page.ID != tree.PageID(ids[i*len(page.ID):]) || entries > 2*MaxEntries || size > maxListingBytes {
 			cancel(tree.ErrMalformed)
+		}
+	}
+	var missing []int
+	for i := 0; i < count && ctx.Err() == nil; i++ {
+		if page, isKnown := known[tree.PageID(ids[i*len(tree.PageID{}):])]; isKnown {
+			add(i, page)
+		} else {
+			missing = append(missing, i)
+		}
+	}
+	err := from.get(ctx, getPages, len(missing), func(i int) []int64 { return []int64{int64(missing[i])} }, func(i int, item io.Reader) {
+		data, err := io.ReadAll(io.LimitReader(item, maxPageBytes))
+		if err != nil || ctx.Err() != nil {
+			return // The call fails too.
+		}
+		page, err := tree.ParsePage(data)
+		if add(missing[i], page); err != nil {
+			cancel(err)
 		}
 	})
 	if err = cmp.Or(context.Cause(ctx), err); err != nil {
 		return nil, err
 	}
-	if size.isTooLarge() || !bytes.Equal(ids, pages.IDs()) {
-		return nil, tree.ErrMalformed
-	}
-	listing, err := pages.Listing()
-	if err == nil {
-		s.pages = pages
-		s.listing = listing
-	}
-	return listing, err
+	s.pages = pages
+	s.entries = entries
+	return pages.Listing()
 }
-
-// maxPageBytes is more than the longest page has.
-const maxPageBytes = 5 << 20
-
-// parsePage decodes and validates a page.
-func parsePage(data []byte) (tree.Page, error) {
-	page, err := tree.ParsePage(data)
-	for _, e := range page.Entries {
-		if (e.Name != "" && engine.CheckName(e.Name) != nil) || (e.Kind.HasContent() && e.Digest == tree.Digest{}) {
-			return tree.Page{}, tree.ErrMalformed
-		}
-	}
-	return page, err
-}
-
-type listingSize struct{ entries, bytes int }
-
-func (s *listingSize) add(page *tree.Page) {
-	s.entries += len(page.Entries)
-	s.bytes += len(page.Data)
-	for _, e := range page.Entries {
-		s.bytes += len(e.Name)
-	}
-}
-
-func (s *listingSize) isTooLarge() bool { return s.entries > 2*MaxEntries || s.bytes > maxListingBytes }

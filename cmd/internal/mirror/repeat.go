@@ -34,3 +34,20 @@ func Repeat(ctx context.Context, changed <-chan struct{}, round func(isAudit boo
 		}
 	}
 }
+
+// Notices keeps a mirror from repeating a warning or a failure in every round. The zero value is ready to use.
+type Notices struct{ recent, older map[string]bool }
+
+// IsNew reports whether a text has not come up since the audit before the last one.
+func (n *Notices) IsNew(text string) bool {
+	const maxRecent = 10_000
+	if n.recent == nil || len(n.recent) >= maxRecent {
+		n.recent = map[string]bool{}
+	}
+	isKnown := n.recent[text] || n.older[text]
+	n.recent[text] = true
+	return !isKnown
+}
+
+// BeginAudit must be called before each audit.
+func (n *Notices) BeginAudit() { *n = Notices{older: n.recent} }

@@ -38,7 +38,6 @@ type Round struct {
 	feeder     tree.Feeder
 	isRecorded bool            // the directory has a tree.Feeder
 	changed    map[string]bool // the names that have changed or are pending; nil in a first round
-	due        map[string]bool // those and their directories; likewise
 	summary    Summary
 }
 
@@ -75,9 +74,9 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	case isFirst && !r.IsPlain:
 		trust = filestore.TrustChangeTime
 	case !isFirst:
-		changed := r.setDue(s)
+		r.setDue(s)
 		if !r.IsAudit && maps.Equal(s.disks, r.Tree.Disks) { // Neither listing has what was deleted on an unmounted disk.
-			tops = source.Scope(changed)
+			tops = source.Scope(r.changed)
 			source = source.Select(tops)
 		}
 	}
@@ -93,12 +92,11 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	}
 	if len(r.changed) > 0 && (len(local) == 0 || local[0].Name != "") { // The whole copy is gone.
 		*s = Session{}
-		r.due = nil
 		r.changed = nil
 		return r.Run(ctx, s)
 	}
 	var plan *tree.Plan
-	if r.due != nil {
+	if r.changed != nil {
 		plan = tree.NewPlan(source, local, &r.policy)
 	} else if plan, err = r.admit(ctx, local, rivals, rivalry); err != nil {
 		return nil, err
@@ -172,21 +170,18 @@ func (r *Round) setRights() {
 	}
 }
 
-// setDue limits the round to the names that have changed or are pending, and returns them.
-func (r *Round) setDue(s *Session) (changed map[string]bool) {
-	changed = map[string]bool{}
+// setDue limits the round to the names that have changed or are pending.
+func (r *Round) setDue(s *Session) {
+	r.changed = map[string]bool{}
+	due, wasLeaf := map[string]bool{}, map[string]bool{}
 	for _, name := range slices.AppendSeq(tree.Changes(s.previous, r.Listing), maps.Keys(s.pending)) {
-		changed[name] = true
-	}
-	r.due = maps.Clone(changed)
-	wasLeaf := map[string]bool{}
-	for name := range changed {
+		r.changed[name] = true
 		if e := s.previous.Get(name); e != nil && e.Kind != tree.Dir {
 			wasLeaf[name] = true
 		}
 		for name != "" { // Its directories may be missing, blocked or left empty.
 			name = tree.Parent(name)
-			r.due[name] = true
+			due[name] = true
 		}
 	}
 	r.policy.IsDue = func(name string) bool {
@@ -195,10 +190,8 @@ func (r *Round) setDue(s *Session) (changed map[string]bool) {
 		for dir != "" && !wasLeaf[dir] {
 			dir = tree.Parent(dir)
 		}
-		return r.due[name] || dir != ""
+		return r.changed[name] || due[name] || dir != ""
 	}
-	r.changed = changed
-	return changed
 }
 
 // admit decides whether the mirror may feed the directory, hands that over if necessary, and returns the plan.
@@ -290,7 +283,7 @@ func (r *Round) record(replaced ...tree.Feeder) error {
 func (r *Round) checkDisk(plan *tree.Plan) error {
 	for _, l := range plan.Extra {
 		if l.IsStranded() && !r.IsPlain && slices.Contains(r.Bare, l.LostDisk) {
-			const text = "nothing was changed, because the disk of the source is no longer mounted: mount it, or remove the copies of its files, such as %s"
+			const text = "nothing was changed, because the disk of the source has been unmounted: mount it, or remove the copies of its files, such as %s"
 			return fmt.Errorf(text, tree.Join(r.Top, l.Name))
 		}
 	}

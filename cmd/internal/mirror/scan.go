@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"syscall"
 
@@ -211,7 +210,7 @@ func (c *scan) addFile(name string, info fs.FileInfo, isFollowed bool) {
 
 // readAll reads the files that have no digest.
 func (c *scan) readAll() {
-	each(c.ctx, c.unread, min(runtime.GOMAXPROCS(0), filestore.MaxReaders), func(f *unreadFile) { f.change, f.err = c.read(f.Entry, f.info) })
+	filestore.Each(c.ctx, c.unread, filestore.Readers(), func(f *unreadFile) { f.change, f.err = c.read(f.Entry, f.info) })
 	c.changing = map[string]change{}
 	for _, f := range c.unread {
 		e := f.Entry

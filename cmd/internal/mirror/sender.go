@@ -193,7 +193,7 @@ func (r *servedRound) writePages(w *itemWriter, numbers []int64) error {
 		if i >= int64(len(r.pages)) {
 			return errMalformed
 		}
-		w.add(bytes.NewReader(r.pages[i].Data))
+		w.add(bytes.NewReader(r.pages[i].Data), new(atomic.Uint64))
 	}
 	return nil
 }
@@ -208,17 +208,6 @@ func (s *Sender) writeFiles(w *itemWriter, r *servedRound, numbers []int64) erro
 	}
 	return r.Read(w.ctx, wants, func(_ int, content io.Reader) {
 		w.packer.NextFile()
-		w.add(&countingReader{content, &s.sent})
+		w.add(content, &s.sent)
 	})
-}
-
-type countingReader struct {
-	io.Reader
-	count *atomic.Uint64
-}
-
-func (r *countingReader) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	r.count.Add(uint64(n))
-	return n, err
 }

@@ -163,7 +163,7 @@ func (s *Source) takeChanges(root fs.FileInfo, disks tree.Disks, now time.Time) 
 	isStale := s.isReplaced(root) || !maps.Equal(disks, s.last.Disks)
 	isFull := isStale || (s.isStanding && now.After(s.nextScan))
 	if isFull && s.last != nil && now.After(s.nextReread) {
-		s.Digests.forgetUnsure()
+		s.Digests.forgetAll(false)
 		s.nextReread = time.Time{}
 	}
 	for name := range s.changing {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 )
 
@@ -32,7 +33,7 @@ const (
 	maxDeltas = 8
 )
 
-// store performs Plan.Clear and Plan.Put. An error means that the source is out of reach.
+// store performs Plan.Clear and Plan.Put. An error means that the source is unreachable.
 func (a *applier) store(ctx context.Context) error {
 	news := Report{Has: a.summary.Had}
 	for _, put := range a.plan.Put {
@@ -139,7 +140,7 @@ func (a *applier) reuse(ctx context.Context, puts []tree.Put, isCleared bool) (r
 		}
 		wave := ready
 		ready = nil
-		each(ctx, wave, a.writers(), func(put tree.Put) {
+		filestore.Each(ctx, wave, a.writers(), func(put tree.Put) {
 			isUsable := a.copy(ctx, put)
 			a.mu.Lock()
 			defer a.mu.Unlock()
@@ -232,7 +233,7 @@ func (a *applier) openCopy(name string, file *os.File, e *tree.Entry) (_ io.Read
 	}
 	file, err := a.Tree.Receipts.Open(full)
 	if err != nil {
-		return changedFile{}, func() {}
+		return strings.NewReader(""), func() {} // It counts as changed.
 	}
 	return io.NewSectionReader(file, 0, e.Size), func() { _ = file.Close() } // It was only read.
 }
@@ -272,8 +273,8 @@ func (a *applier) fetch(ctx context.Context, puts []tree.Put) error {
 		defer a.mu.Unlock()
 		whole = append(whole, put)
 	}
-	each(ctx, deltas, min(maxDeltas, a.writers()), inPieces)
-	each(ctx, large, min(maxLarge, a.writers()), inPieces)
+	filestore.Each(ctx, deltas, min(maxDeltas, a.writers()), inPieces)
+	filestore.Each(ctx, large, min(maxLarge, a.writers()), inPieces)
 	return cmp.Or(ctx.Err(), a.stream(ctx, whole))
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"io"
 	"iter"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -67,9 +68,9 @@ type itemWriter struct {
 	err          error
 }
 
-// add writes an item, and returns its length. It ends early if content fails.
-func (w *itemWriter) add(content io.Reader) (size int64) {
-	for n := 1; n > 0 && w.err == nil; size += int64(n) {
+// add writes an item, and counts its bytes in sent. It ends early if content fails.
+func (w *itemWriter) add(content io.Reader, sent *atomic.Uint64) {
+	for n := 1; n > 0 && w.err == nil; sent.Add(uint64(n)) {
 		const headSize = 4
 		if w.part == nil {
 			w.part = append(make([]byte, 0, 2*chunkSize), plainPart)
@@ -81,7 +82,6 @@ func (w *itemWriter) add(content io.Reader) (size int64) {
 			w.flush()
 		}
 	}
-	return size
 }
 
 // flush sends what has been written as one part of the response.
@@ -110,7 +110,8 @@ type itemReader struct {
 	err         error
 }
 
-// Read implements io.Reader. If the call has failed, the error is context.Canceled, because that is no fault of the item.
+// Read implements io.Reader. If the call has failed, the error is context.Canceled, so that the
+// item does not count as failed.
 func (r *itemReader) Read(p []byte) (int, error) {
 	for len(r.chunk) == 0 {
 		switch {

@@ -32,7 +32,7 @@ type mirrorPeer struct {
 	// These belong to its goroutine.
 	asked    map[engine.File]bool           // the files of the last attempt whose commands have ended
 	failures map[engine.File]rollout.Report // among those
-	printed  [2]map[string]bool             // the warnings and failures since the last audit, and in the interval before
+	notices  mirror.Notices
 
 	// These are guarded by mirrorRun.mu.
 	groups          []string
@@ -42,17 +42,6 @@ type mirrorPeer struct {
 }
 
 func (peer *mirrorPeer) name() string { return cmp.Or(peer.member, peer.Name) }
-
-// isNews reports whether a text is to be printed, because it has not come up in the last interval between audits.
-func (peer *mirrorPeer) isNews(text string) bool {
-	const maxPrinted = 10_000
-	if peer.printed[0] == nil || len(peer.printed[0]) >= maxPrinted {
-		peer.printed[0] = map[string]bool{}
-	}
-	isKnown := peer.printed[0][text] || peer.printed[1][text]
-	peer.printed[0][text] = true
-	return !isKnown
-}
 
 // addPeer adds a receiver, in the place of its earlier self if it has restarted. The caller must hold mu.
 func (r *mirrorRun) addPeer(receiver *zyre.Peer) *mirrorPeer {
@@ -118,7 +107,7 @@ func (r *mirrorRun) follow(ctx context.Context, peer *mirrorPeer) {
 	failures := 0
 	mirror.Repeat(ctx, peer.changed, func(isAudit bool) bool {
 		if isAudit {
-			peer.printed = [2]map[string]bool{1: peer.printed[0]}
+			peer.notices.BeginAudit()
 		}
 		res, err := r.attempt(ctx, peer, isAudit)
 		switch failures++; {
@@ -151,7 +140,7 @@ func (r *mirrorRun) complete(ctx context.Context, peer *mirrorPeer) {
 		case err == nil && (res.report.Type != rollout.Missing || r.Check):
 			r.print(func() { r.setResult(peer, res) })
 			return
-		case errors.Is(err, service.ErrBusy) && peer.isNews("busy"):
+		case errors.Is(err, service.ErrBusy) && peer.notices.IsNew("busy"):
 			r.warn(peer.label + " is busy with other mirrors; waiting")
 		case err == nil || hasProgressed || errors.Is(err, service.ErrBusy):
 			delay = min(delay, idleCheckInterval)

@@ -102,7 +102,7 @@ func (r *peerRound) noteResult(result mirror.Result) {
 		ev.Kind = content.Sent
 		ev.Offset = max(0, min(result.Had, ev.File.Size))
 		r.out.AddEvent(&ev)
-		if isGrowing && !r.Stay && peer.isNews("grown "+name) {
+		if isGrowing && !r.Stay && peer.notices.IsNew("grown "+name) {
 			warnOfGrown(r.Stderr, console.Escape(name))
 		}
 	case mirror.Changed, mirror.Waiting:
@@ -110,7 +110,7 @@ func (r *peerRound) noteResult(result mirror.Result) {
 		if e != nil && result.Outcome == mirror.Changed {
 			r.tree.Doubt(e.Name)
 		}
-		if isGrowing && peer.isNews(name) {
+		if isGrowing && peer.notices.IsNew(name) {
 			warnOfChanging(r.Stderr, console.Escape(name))
 		}
 	default:
@@ -118,7 +118,7 @@ func (r *peerRound) noteResult(result mirror.Result) {
 		ev.Reason = usertext.Truncate(console.WithoutPackages(result.Reason), engine.MaxReason)
 		ev.Reason += rollout.Advice(errtext.Received(ev.Reason, fileguard.ErrChanged))
 		r.result.fail(name, ev.Reason, result.Outcome == mirror.Declined)
-		if peer.isNews(name + "\n" + ev.Reason) {
+		if peer.notices.IsNew(name + "\n" + ev.Reason) {
 			r.out.AddEvent(&ev)
 		}
 	}
@@ -148,7 +148,7 @@ func (r *peerRound) noteSummary(s *mirror.Summary) {
 	r.printChange("DELETED", s.Deleted, "")
 	r.printChange("ADOPTED", s.Adopted, "")
 	for _, text := range s.Warnings[:min(len(s.Warnings), maxWarnings)] {
-		if text = usertext.Truncate(text, engine.MaxReason); r.peer.isNews(text) {
+		if text = usertext.Truncate(text, engine.MaxReason); r.peer.notices.IsNew(text) {
 			lookup.Warn(r.Stderr, r.peer.label+": "+console.Escape(text))
 		}
 	}

@@ -36,7 +36,7 @@ type Mirror struct {
 	Exclude  transfer.Exclusions
 }
 
-// isFinite reports whether the run ends by itself, so that its result must cover all files.
+// isFinite reports whether the run ends automatically, so that its result must cover all files.
 func (t *Mirror) isFinite() bool { return t.Limit > 0 || t.Once }
 
 // check validates the directories, and creates Dest.

@@ -39,11 +39,11 @@ type trackRun struct {
 	// startClock starts Limit, unless it is running.
 	startClock func()
 
-	session  mirror.Session
-	copied   *mirror.Snapshot // what the last finished round has copied
-	missing  map[string]bool  // the names that have failed in it, and those that have been changing in all rounds
-	warnings []string         // those of the last round that has examined everything, and all since
-	deleted  int
+	session mirror.Session
+	copied  *mirror.Snapshot // what the last finished round has copied
+	missing map[string]bool  // the names that have failed in it, and those that have been changing in all rounds
+	notices mirror.Notices
+	deleted int
 
 	// These stand in for the ID of a source that has none.
 	listed   tree.Listing    // that of the last round
@@ -94,8 +94,10 @@ func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 			clock.Wake(changed)
 		}
 	})
-	problem := ""
 	mirror.Repeat(ctx, changed, func(isAudit bool) bool {
+		if isAudit {
+			r.notices.BeginAudit()
+		}
 		snapshot := latest.Load()
 		if snapshot == nil {
 			return true
@@ -105,10 +107,9 @@ func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 		case errors.Is(err, mirror.ErrOtherSource):
 			refusal = err
 			cancel()
-		case err != nil && rounds.Err() == nil && err.Error() != problem && !errors.Is(err, filestore.ErrMoved):
+		case err != nil && rounds.Err() == nil && !errors.Is(err, filestore.ErrMoved) && r.notices.IsNew(err.Error()):
 			r.src.Log.Warn("copying and deletions are paused", "error", err)
 		}
-		problem = fmt.Sprint(err)
 		return err == nil && summary.IsComplete()
 	})
 	return refusal
@@ -223,7 +224,11 @@ func (r *trackRun) round(ctx context.Context, snapshot *mirror.Snapshot, isAudit
 	r.missing = r.findMissing(snapshot, summary, unstored)
 	r.copied = snapshot
 	r.deleted += summary.Deleted
-	r.warn(summary.Warnings, isAudit)
+	for _, text := range summary.Warnings {
+		if r.notices.IsNew(text) {
+			r.src.Log.Warn(text)
+		}
+	}
 	return summary, nil
 }
 
@@ -276,17 +281,4 @@ func (r *trackRun) isOutdated(name string) bool {
 func (r *trackRun) isNew(e *tree.Entry) bool {
 	last := r.copied.Listing.Get(e.Name)
 	return e.Kind == tree.File && (last == nil || last.Digest != e.Digest)
-}
-
-// warn logs the warnings of a round that are new.
-func (r *trackRun) warn(warnings []string, isAudit bool) {
-	for _, text := range warnings {
-		if !slices.Contains(r.warnings, text) {
-			r.src.Log.Warn(text)
-			r.warnings = append(r.warnings, text)
-		}
-	}
-	if isAudit {
-		r.warnings = warnings
-	}
 }

@@ -297,15 +297,18 @@ func (s *Store) moveInto(dir *groupDir, c *pendingCommit) error {
 }
 
 // flushEach calls flush for all items, up to maxFlushes at a time.
-func flushEach[T any](items []T, flush func(T)) {
-	var taken atomic.Int32
+func flushEach[T any](items []T, flush func(T)) { Each(context.Background(), items, maxFlushes, flush) }
+
+// Each calls do for the items in order, up to limit at a time, until ctx is done.
+func Each[T any](ctx context.Context, items []T, limit int, do func(T)) {
+	var taken atomic.Int64
 	work := func() {
-		for n := int(taken.Add(1)); n <= len(items); n = int(taken.Add(1)) {
-			flush(items[n-1])
+		for n := taken.Add(1); n <= int64(len(items)) && ctx.Err() == nil; n = taken.Add(1) {
+			do(items[n-1])
 		}
 	}
 	var helpers sync.WaitGroup
-	for range min(len(items), maxFlushes) - 1 {
+	for range min(len(items), limit) - 1 {
 		helpers.Go(work)
 	}
 	work()

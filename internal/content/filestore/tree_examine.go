@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -27,8 +26,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
-// MaxReaders is how many files each end of a mirror reads concurrently. More would make a hard disk seek too much.
-const MaxReaders = 4
+// Readers returns how many files each end of a mirror reads concurrently. More would make a hard disk seek too much.
+func Readers() int { return min(runtime.GOMAXPROCS(0), 4) }
 
 // Trust says when the recorded digest of a file is used.
 type Trust byte
@@ -249,15 +248,9 @@ func (x *examination) setMark(l *tree.Local, mark string) {
 }
 
 func (x *examination) readDigests() {
-	var readers errgroup.Group
-	readers.SetLimit(min(runtime.GOMAXPROCS(0), MaxReaders))
-	for _, i := range slices.Sorted(maps.Keys(x.unread)) {
-		readers.Go(func() error {
-			x.setDigest(&x.local[i], x.readDigest(x.Name(x.local[i].Name), x.unread[i]))
-			return nil
-		})
-	}
-	_ = readers.Wait() // None fails.
+	Each(x.ctx, slices.Sorted(maps.Keys(x.unread)), Readers(), func(i int) {
+		x.setDigest(&x.local[i], x.readDigest(x.Name(x.local[i].Name), x.unread[i]))
+	})
 	for i := range x.unread {
 		if full := x.Name(x.local[i].Name); !x.Store.IsFlushed(full) {
 			x.unflushed = append(x.unflushed, full)
@@ -274,7 +267,7 @@ func (x *examination) readDigest(name string, info fs.FileInfo) filemq.SHA256 {
 	}
 	old := s.index.get(name)
 	r := &record{entry: filemq.Entry{Path: name, ModTime: st.modTime()}, at: fileState{stamp: st}, exact: st.isFinal(time.Now())}
-	if x.ctx.Err() != nil || s.rules.check(name) != nil || s.scanner.digest(x.ctx, r, nil) != nil {
+	if s.rules.check(name) != nil || s.scanner.digest(x.ctx, r, nil) != nil {
 		return filemq.SHA256{}
 	}
 	isRecorded := old != nil && old.at == r.at && old.exact && old.entry.SHA256 == r.entry.SHA256 && s.index.trackingOf(old) == r.tracking

@@ -81,7 +81,7 @@ func (p Pair) kind() string {
 	switch {
 	case p.Old == nil || p.Old.Kind == Gone:
 		return Missing
-	case p.Old.Kind == Unknown && p.Old.IsPinned:
+	case p.Old.IsUnreadable():
 		return Unreadable
 	case p.Old.Kind != File || p.Kind == Dir || p.IsLink() != p.Old.IsLink():
 		return OtherType

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
 // A page ends after a name whose hash is a multiple of meanPage, so a change affects only its own page.
@@ -97,8 +99,7 @@ var ErrMalformed = errors.New("malformed listing")
 // maxName limits a name, in bytes.
 const maxName = 4096
 
-// ParsePage decodes a page, and retains data. The caller must validate the names, and reject a zero digest,
-// which would match the files of a copy whose digests are unknown.
+// ParsePage decodes and validates a page, and retains data.
 func ParsePage(data []byte) (page Page, err error) {
 	rest := data
 	number := func(limit int64) int64 {
@@ -129,6 +130,10 @@ func ParsePage(data []byte) (page Page, err error) {
 			e.Size = number(1 << 62)
 			e.ModTime = number(anyValue)
 			copy(e.Digest[:], take(len(e.Digest)))
+		}
+		// A zero digest would match the files of a copy whose digests are unknown.
+		if (e.Name != "" && engine.CheckName(e.Name) != nil) || (e.Kind.HasContent() && e.Digest == Digest{}) {
+			err = ErrMalformed
 		}
 		entries = append(entries, e)
 		last = e.Name

@@ -40,6 +40,9 @@ type Plan struct {
 	// Dirs has the permissions that each directory may have until Open, if those of its source are too many.
 	Dirs map[string]*Entry
 
+	// IsHeld has the directories that keep something, at any depth, which is not as in the source.
+	IsHeld map[string]bool
+
 	// What stays different.
 	Blocked []Pair   // something is in the way
 	Waiting []Pair   // the source is still being written
@@ -57,9 +60,9 @@ type Plan struct {
 // NewPlan compares a copy with its source. local must be sorted by name, and contain the parents of its entries.
 func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 	p := &planner{
-		Plan: Plan{Dirs: map[string]*Entry{}, implied: map[string]*Entry{}}, Policy: policy, source: source,
+		Plan: Plan{Dirs: map[string]*Entry{}, IsHeld: map[string]bool{}, implied: map[string]*Entry{}}, Policy: policy, source: source,
 		content: map[Digest]string{}, inTheWay: map[string]Action{},
-		isNeeded: map[string]bool{}, stays: map[string]bool{}, isHeld: map[string]bool{}, isEmptied: map[string]bool{},
+		isNeeded: map[string]bool{}, stays: map[string]bool{}, isEmptied: map[string]bool{},
 	}
 	pairs, unmatched := match(source, local)
 	p.findContent(pairs, local)
@@ -80,7 +83,7 @@ func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 			p.isEmptied[Parent(l.Name)] = true
 		} else if l.Kind != Gone {
 			p.stays[Parent(l.Name)] = true
-			p.hold(l.Name)
+			p.Hold(l.Name)
 		}
 	}
 	for _, pair := range slices.Backward(pairs) {
@@ -99,7 +102,6 @@ type planner struct {
 	inTheWay  map[string]Action // for a name of the source, what must happen to the obstacle there
 	isNeeded  map[string]bool   // the copies whose content cannot reach its new name yet
 	stays     map[string]bool   // the directories of the copy that keep an entry
-	isHeld    map[string]bool   // those that keep something, at any depth, which is not as in the source
 	isEmptied map[string]bool   // those that lose an entry
 }
 
@@ -160,11 +162,11 @@ func (p *planner) nearest(name string) *Entry {
 	return p.source[0]
 }
 
-// hold keeps the directories of a name from gaining permissions.
-func (p *planner) hold(name string) {
-	for name != "" && !p.isHeld[Parent(name)] {
+// Hold keeps the directories of a name from gaining permissions.
+func (p *Plan) Hold(name string) {
+	for name != "" && !p.IsHeld[Parent(name)] {
 		name = Parent(name)
-		p.isHeld[name] = true
+		p.IsHeld[name] = true
 	}
 }
 
@@ -182,7 +184,7 @@ func (p *planner) removes(l *Local) bool {
 	default:
 		action = p.surplus(l, p.isEmptied[l.Name])
 	}
-	// What the mirror has delivered is no hotfix. It may have left the source while its directory could not be seen.
+	// What the mirror has delivered is not a hotfix. It may have left the source while its directory could not be seen.
 	isDelivered := l.Owner == Own && (l.Kind == Dir || (l.IsCopy() && l.Mark == Marked))
 	switch {
 	case action == Keep || (l.Owner != Own && !p.IsDue(l.Name)): // The sender learns the names in Drifted.
@@ -276,7 +278,7 @@ func (p *planner) hasEntries(dir string) bool {
 // skip notes that whatever has the name of an entry stays as it is.
 func (p *planner) skip(pair Pair) {
 	if pair.Old != nil && pair.Old.Kind != Gone {
-		p.hold(pair.Name)
+		p.Hold(pair.Name)
 	}
 }
 
@@ -332,7 +334,7 @@ func (p *planner) addIdentical(pair Pair) {
 	isOwn := l.Owner == Own || (l.Owner == Yielded && p.TakesOver)
 	if !isOwn {
 		p.Unowned = append(p.Unowned, e.Name)
-		p.hold(e.Name) // It may be more accessible than its source.
+		p.Hold(e.Name) // It may be more accessible than its source.
 	}
 	hasOtherTime := p.HasTimes && l.ModTime != e.ModTime
 	isOutdated := isOwn && (!l.IsCopy() || l.Mark != Marked || l.LostDisk != "" || hasOtherTime || p.hasOtherGroup(pair))
@@ -362,9 +364,9 @@ func (p *planner) addDir(pair Pair) {
 		p.Restrict = append(p.Restrict, cmp.Or(p.Dirs[e.Name], e))
 	}
 	switch {
-	case gains && p.isHeld[e.Name]:
+	case gains && p.IsHeld[e.Name]:
 		p.Closed = append(p.Closed, e.Name)
-	case (gains || p.hasOtherGroup(pair)) && !p.isHeld[e.Name]:
+	case (gains || p.hasOtherGroup(pair)) && !p.IsHeld[e.Name]:
 		p.Open = append(p.Open, pair)
 	}
 }

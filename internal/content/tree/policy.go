@@ -29,6 +29,11 @@ func (l *Local) IsCopy() bool { return l.Kind == File && l.Owner == Own && !l.Is
 // IsStranded reports whether l is the sender's, and comes from a disk that the source no longer has.
 func (l *Local) IsStranded() bool { return l.Owner == Own && l.LostDisk != "" }
 
+// IsUnreadable reports whether l is a directory that could not be listed, or a file of the sender that could not be read.
+func (l *Local) IsUnreadable() bool {
+	return (l.Kind == Unknown && l.IsPinned) || (l.Kind == File && l.Owner == Own && l.Digest == Digest{})
+}
+
 // Action is what happens to an entry of a copy that the source does not want.
 type Action byte
 

@@ -61,8 +61,7 @@
 // All nodes must use the same list of voters. To change the list, first stop all voters and candidates.
 // Each voter's file starts with the highest epoch that the voter has seen. Copy the file with the
 // greatest such number to every voter on the new list, and then restart the nodes. If the lease has a
-// record, delete the ".record" file of every voter that joins the list. Remove or replace only one voter
-// at a time, and let an Update succeed on the new list before the next change.
+// record, keep a quorum of the old voters on the new list, and let an Update succeed before the next change.
 //
 // Never restore a voter's state file from a backup, and never run two copies of a voter. To restore the
 // record, stop all voters and candidates, and copy the same ".record" file to every voter.

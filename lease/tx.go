@@ -42,11 +42,15 @@ func (tx *Tx) Get[T any](key string) (T, bool) {
 	return value, text != ""
 }
 
-// All yields the keys that begin with prefix, in byte order, with their values. The loop may write. It then omits keys
-// that it has created or deleted.
+// All yields the keys that begin with prefix, in byte order, with their values. The loop may write. It then omits the
+// keys that it has created or deleted.
 func (tx *Tx) All[T any](prefix string) iter.Seq2[string, T] {
 	return func(yield func(string, T) bool) {
-		for _, key := range tx.keys(prefix) {
+		before := Tx{content: tx.stored(), writes: maps.Clone(tx.writes)}
+		for key := range before.content.Keys(prefix, slices.Collect(maps.Keys(tx.writes))) {
+			if before.get(key) == "" {
+				continue
+			}
 			if value, exists := tx.Get[T](key); exists && !yield(key, value) {
 				return
 			}
@@ -77,13 +81,6 @@ func (tx *Tx) get(key string) string {
 		return text
 	}
 	return stored
-}
-
-func (tx *Tx) keys(prefix string) []string {
-	keys := slices.AppendSeq(tx.stored().Keys(prefix), maps.Keys(tx.writes))
-	keys = slices.DeleteFunc(keys, func(key string) bool { return !strings.HasPrefix(key, prefix) || tx.get(key) == "" })
-	slices.Sort(keys)
-	return slices.Compact(keys)
 }
 
 func (tx *Tx) put(key, text string) {

@@ -38,7 +38,7 @@ var (
 // take effect or none, and the next successful Update shows which. Otherwise, they have no effect.
 //
 // Update waits for a quorum until ctx is done or the term ends. The error then matches ctx.Err() and names the voters
-// that are missing, or it matches [ErrLost]. The first Update of a lease needs all voters.
+// that are missing, or it matches [ErrLost]. The first Update with a list of voters needs all of them.
 func (t *Term) Update(ctx context.Context, f func(*Tx) error) error {
 	if err := goroutine.CheckReentry(t.lease.candidate.mesh.Node()); err != nil {
 		return err
@@ -143,7 +143,7 @@ func (w *recordWriter) await(ctx context.Context, n uint64) error {
 		}
 		w.mu.Lock()
 		if err != nil && !w.engine.IsConfirmed(n) {
-			return fmt.Errorf("lease %q: %w while waiting for its record: %s", w.term.lease.candidate.name, err, w.engine.Reason())
+			return fmt.Errorf("lease %q: %w; its record was waiting for %s", w.term.lease.candidate.name, err, w.engine.Reason())
 		}
 	}
 	return nil

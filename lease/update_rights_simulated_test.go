@@ -34,7 +34,7 @@ func TestOnlyAMemberThatMayHoldUsesTheRecord(t *testing.T) {
 
 		other := m.start("other", m.Unchecked("s1"))
 		for _, verb := range []string{"open", "read", "put"} {
-			_, err := other.Mesh.Call(t.Context(), "lease/job."+verb, []byte("9 1 0 0 9 0\n"), service.To(own.ID()))
+			_, err := other.Mesh.Call(t.Context(), "lease/job."+verb, []byte("9 1 0 0 9 0 0\n"), service.To(own.ID()))
 			wantError(t, err, "403", false)
 		}
 		check.NoError(t, setSecret(t, term))

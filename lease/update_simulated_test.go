@@ -306,10 +306,10 @@ func TestAVoterRefusesAnImplausibleRequest(t *testing.T) {
 			_, err := s.bob.Mesh.Call(t.Context(), "lease/job.open", []byte(body), service.To(s.hosts[0].ID()))
 			return err
 		}
-		wantError(t, call("1000000001 1 0 0 0 0\n"), "above the highest", false)
-		wantError(t, call("0 0 0 0 0 0\n"), "expected a number", false)
+		wantError(t, call("1000000001 1 0 0 0 0 0\n"), "above the highest", false)
+		wantError(t, call("0 0 0 0 0 0 0\n"), "expected a number", false)
 		wantError(t, call("1"), "malformed", false)
-		check.NoError(t, call("70 1 0 0 0 0\n"))
+		check.NoError(t, call("70 1 0 0 0 0 0\n"))
 		s.lan.Partition(s.hosts[1].Host)
 		check.Equal(t, "the next epoch", s.hold(s.ann).Epoch(), 71)
 	})

@@ -49,7 +49,7 @@ is running. One voter's copy may be stale, or contain unconfirmed writes.`,
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "zyre: this is one voter's copy from epoch %d, which may be stale\n", c.Version.Epoch)
+			fmt.Fprintf(cmd.ErrOrStderr(), "zyre: this is one voter's copy from epoch %d, offset %d, which may be stale\n", c.Version.Epoch, c.Version.Offset)
 			showRecord(out, c)
 			return out.Flush()
 		},
@@ -90,13 +90,8 @@ func showPromise(out *console.Printer, path string) error {
 }
 
 // readRecord returns the copy of the voter whose state is at path.
-func readRecord(path string) (c *record.Copy, err error) {
-	const attempts = 5 // A file that is being written can look damaged.
-	for range attempts {
-		if c, err = recordfile.Read(path + formats.RecordSuffix); !errors.Is(err, disk.ErrDamaged) {
-			break
-		}
-	}
+func readRecord(path string) (*record.Copy, error) {
+	c, err := recordfile.Read(path + formats.RecordSuffix)
 	switch isMissing := errors.Is(err, fs.ErrNotExist); {
 	case isMissing && !exists(path):
 		return nil, notAVoter(path)

@@ -90,7 +90,7 @@ func TestShowPrintsTheRecord(t *testing.T) {
 	storeRecord(t, file, "b\t1\ngone\ttrue\n", "a key\t{\"to\":\"größe\"}\nb\t18446744073709551615\ngone\t\n")
 	before := hosttest.Tree(t, filepath.Dir(file))
 	warning := wantShown(t, file, "--record", "a key\t{\"to\":\"größe\"}\nb\t18446744073709551615\n")
-	check.Equal(t, "the warning", warning, "zyre: this is one voter's copy from epoch 7, which may be stale\n")
+	check.Equal(t, "the warning", warning, "zyre: this is one voter's copy from epoch 7, offset 66, which may be stale\n")
 	wantShown(t, file, "--record --json", `{"key":"a key","value":{"to":"größe"}}`+"\n"+`{"key":"b","value":18446744073709551615}`+"\n")
 	check.Equal(t, "the files are unchanged", hosttest.Tree(t, filepath.Dir(file)) == before, true)
 }

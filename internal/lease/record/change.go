@@ -42,15 +42,16 @@ func (v Version) Compare(w Version) int {
 type Change struct {
 	Ballot   Ballot
 	From, To Version
+	Voters   uint64 // identifies the list of voters of the term that has written To
 	Lines    []byte // see AppendLine
 }
 
-func (c *Change) numbers() [6]*uint64 {
-	return [...]*uint64{&c.Ballot.Epoch, &c.Ballot.Nonce, &c.From.Epoch, &c.From.Offset, &c.To.Epoch, &c.To.Offset}
+func (c *Change) numbers() [7]*uint64 {
+	return [...]*uint64{&c.Ballot.Epoch, &c.Ballot.Nonce, &c.From.Epoch, &c.From.Offset, &c.To.Epoch, &c.To.Offset, &c.Voters}
 }
 
 // MaxHead limits the length of an encoded Change without its lines.
-const MaxHead = 6 * len("18446744073709551615 ")
+const MaxHead = 7 * len("18446744073709551615 ")
 
 // Append appends the encoding of c to b.
 func (c *Change) Append(b []byte) []byte {

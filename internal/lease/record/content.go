@@ -2,6 +2,7 @@ package record
 
 import (
 	"bytes"
+	"iter"
 	"slices"
 	"strings"
 )
@@ -87,23 +88,29 @@ func (c *Content) allKeys() []string {
 	return keys
 }
 
-// Keys returns the keys that begin with prefix, in no order. It may repeat some, and include deleted ones.
-func (c *Content) Keys(prefix string) []string {
+// Keys yields the keys that begin with prefix, in order, together with those in more. It may include deleted ones.
+func (c *Content) Keys(prefix string, more []string) iter.Seq[string] {
 	if c.sorted == nil {
 		c.sorted = c.allKeys()
 	}
 	first, _ := slices.BinarySearch(c.sorted, prefix)
-	end := first
-	for end < len(c.sorted) && strings.HasPrefix(c.sorted[end], prefix) {
-		end++
-	}
-	keys := slices.Clone(c.sorted[first:end])
-	for _, key := range c.added {
-		if strings.HasPrefix(key, prefix) {
-			keys = append(keys, key)
+	more = slices.DeleteFunc(slices.Concat(more, c.added), func(key string) bool { return !strings.HasPrefix(key, prefix) })
+	slices.Sort(more)
+	return func(yield func(string) bool) {
+		lists, last := [2][]string{c.sorted[first:], more}, ""
+		for len(lists[0])+len(lists[1]) > 0 {
+			next := &lists[0]
+			if len(lists[0]) == 0 || (len(lists[1]) > 0 && lists[1][0] < lists[0][0]) {
+				next = &lists[1]
+			}
+			key := (*next)[0]
+			*next = (*next)[1:]
+			if !strings.HasPrefix(key, prefix) || (key != last && !yield(key)) {
+				return
+			}
+			last = key
 		}
 	}
-	return keys
 }
 
 // Lines returns the writes that create the content, in the order of their keys. It may run concurrently with Keys.

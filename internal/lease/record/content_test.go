@@ -29,10 +29,9 @@ func TestContentMatchesAMap(t *testing.T) {
 			}
 			c.Apply(lines)
 			prefix := fmt.Sprint(rng.IntN(40))[rng.IntN(2):]
-			got := slices.DeleteFunc(c.Keys(prefix), func(key string) bool { return c.Get(key) == "" })
-			slices.Sort(got)
+			got := slices.DeleteFunc(slices.Collect(c.Keys(prefix, []string{"1", "399"})), func(key string) bool { return c.Get(key) == "" })
 			keys := slices.DeleteFunc(slices.Sorted(maps.Keys(want)), func(key string) bool { return !strings.HasPrefix(key, prefix) })
-			if got = slices.Compact(got); !slices.Equal(got, keys) {
+			if !slices.Equal(got, keys) {
 				t.Fatalf("seed %d: the keys with the prefix %q are %q, want %q", seed, prefix, got, keys)
 			}
 		}
@@ -45,22 +44,21 @@ func TestContentMatchesAMap(t *testing.T) {
 
 func TestTheIndexOfKeysStaysSmall(t *testing.T) {
 	var c Content
-	c.Keys("")
 	for i := range 10_000 {
 		c.Apply(AppendLine(AppendLine(nil, fmt.Sprint(i), "1"), fmt.Sprint(i-1), ""))
-		if n := len(c.Keys("")); n > 100 {
+		if n := len(slices.Collect(c.Keys("", nil))); n > 100 {
 			t.Fatalf("one key is left, but the index has %d", n)
 		}
 	}
 }
 
 func TestMalformedChangesAreRefused(t *testing.T) {
-	for _, text := range []string{"", "1 2 3 4 1\n", "1 2 3 4 1 6", "1 2 3 4 2 6\n", "1 2 3 -4 1 6\n", "1 2 3 4 1 6\n" + strings.Repeat("x", MaxSize+1)} {
+	for _, text := range []string{"", "1 2 3 4 1 6\n", "1 2 3 4 1 6 7", "1 2 3 4 2 6 7\n", "1 2 3 -4 1 6 7\n", "1 2 3 4 1 6 7\n" + strings.Repeat("x", MaxSize+1)} {
 		if _, err := Parse([]byte(text)); err == nil {
 			t.Errorf("%.30q was accepted", text)
 		}
 	}
-	if c, err := Parse([]byte("1 2 3 4 1 6 later\n" + strings.Repeat("x", MaxSize))); err != nil || c.To != (Version{1, 6}) || len(c.Lines) != MaxSize {
+	if c, err := Parse([]byte("1 2 3 4 1 6 7 later\n" + strings.Repeat("x", MaxSize))); err != nil || c.To != (Version{1, 6}) || len(c.Lines) != MaxSize {
 		t.Errorf("got %v with %d bytes, and %v", c.To, len(c.Lines), err)
 	}
 }

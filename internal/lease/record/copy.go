@@ -4,6 +4,7 @@ package record
 type Copy struct {
 	Fence   Ballot // the last term that has opened it; no other can read or change it
 	Version Version
+	Voters  uint64 // see Change
 	Content
 }
 
@@ -12,7 +13,7 @@ type Copy struct {
 func (c *Copy) Decide(verb Verb, request Change) *Change {
 	switch {
 	case verb == Open && request.Ballot.Epoch > c.Fence.Epoch:
-		return &Change{Ballot: request.Ballot, From: c.Version, To: c.Version}
+		return &Change{Ballot: request.Ballot, From: c.Version, To: c.Version, Voters: c.Voters}
 	case verb != Put || request.Ballot != c.Fence || request.To.Epoch != c.Fence.Epoch || request.To.Compare(c.Version) <= 0:
 		return nil
 	case request.From.IsBlank() || (request.From == c.Version && c.size <= MaxSize):
@@ -29,6 +30,7 @@ func (c *Copy) Apply(change *Change) {
 	c.Content.Apply(change.Lines)
 	c.Fence = change.Ballot
 	c.Version = change.To
+	c.Voters = change.Voters
 }
 
 // Response returns the response to a request, which shows the holder whether that has had an effect.
@@ -36,8 +38,10 @@ func (c *Copy) Response(verb Verb, request Change) *Change {
 	if verb == Read && request.Ballot == c.Fence {
 		return c.Whole()
 	}
-	return &Change{Ballot: c.Fence, From: c.Version, To: c.Version}
+	return &Change{Ballot: c.Fence, From: c.Version, To: c.Version, Voters: c.Voters}
 }
 
 // Whole returns the change that creates the copy.
-func (c *Copy) Whole() *Change { return &Change{Ballot: c.Fence, To: c.Version, Lines: c.Lines()} }
+func (c *Copy) Whole() *Change {
+	return &Change{Ballot: c.Fence, To: c.Version, Voters: c.Voters, Lines: c.Lines()}
+}

@@ -2,6 +2,7 @@ package record
 
 import (
 	"fmt"
+	"hash/fnv"
 	"slices"
 	"strings"
 	"time"
@@ -23,7 +24,7 @@ const (
 	maxEpochLead = 500_000_000
 )
 
-const damagedText = "its copy is damaged: if that is true of a quorum, restore the record"
+const damagedText = "its copy is damaged: if a quorum of copies is damaged or missing, restore the record"
 
 var retryBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: time.Second}
 
@@ -56,6 +57,7 @@ type Holder struct {
 
 	ballot    Ballot
 	self      zre.ID
+	list      uint64 // see Change.Voters
 	voters    []voter
 	isLoaded  bool
 	isFenced  bool
@@ -71,6 +73,7 @@ type voter struct {
 	id        zre.ID
 	isOpen    bool    // its fence is this term's ballot
 	version   Version // valid if isOpen
+	isFilled  bool    // a term with the same list of voters has written that version
 	confirmed uint64  // the number of the last transaction that it has confirmed
 
 	asking   Verb      // the request in flight, or ""
@@ -85,12 +88,15 @@ type voter struct {
 	isReported bool
 }
 
-// NewHolder returns the Holder of a term of the node self. It begins to load the record at the first Tick.
+// NewHolder returns the Holder of a term of the node self. voters must be sorted. It begins to load the record at the first Tick.
 func NewHolder(ballot Ballot, self zre.ID, voters []zre.ID) *Holder {
 	h := &Holder{ballot: ballot, self: self}
+	list := fnv.New64a()
 	for _, id := range voters {
 		h.voters = append(h.voters, voter{id: id})
+		list.Write(id[:])
 	}
+	h.list = list.Sum64()
 	return h
 }
 
@@ -133,6 +139,7 @@ func (h *Holder) Answered(now mono.Time, id zre.ID, response Change) Effects {
 	var fx Effects
 	v.isOpen = true
 	v.version = response.To
+	v.isFilled = !response.To.IsBlank() && response.Voters == h.list
 	switch v.asking {
 	case Open:
 		if v.version == Damaged && !v.isReported {
@@ -234,10 +241,11 @@ func (h *Holder) ask(now mono.Time, fx Effects) Effects {
 	return fx
 }
 
-// source returns the voter from which the record can be loaded now, or nil. That is the newest of a quorum. A blank
-// voter may have lost confirmed writes, so it counts only if all have answered, and fewer than a quorum were damaged.
+// source returns the voter from which the record can be loaded now, or nil. That is the newest of a quorum. A voter that
+// is blank or was on another list may lack confirmed writes, so it counts only if all have answered. If a quorum is
+// blank, those writes may be lost, which is known only after damage.
 func (h *Holder) source() (newest *voter) {
-	open, filled, damaged := 0, 0, 0
+	open, filled, blank, hasDamage := 0, 0, 0, false
 	for i := range h.voters {
 		v := &h.voters[i]
 		switch {
@@ -245,17 +253,18 @@ func (h *Holder) source() (newest *voter) {
 			return nil
 		case !v.isOpen:
 			continue
-		case v.version == Damaged:
-			damaged++
-		case !v.version.IsBlank():
+		case v.isFilled:
 			filled++
+		case v.version.IsBlank():
+			blank++
+			hasDamage = hasDamage || v.version == Damaged
 		}
 		open++
 		if newest == nil || v.version.Compare(newest.version) > 0 || (v.version == newest.version && v.id == h.self) {
 			newest = v
 		}
 	}
-	if filled >= h.quorum() || (open == len(h.voters) && damaged < h.quorum()) {
+	if filled >= h.quorum() || (open == len(h.voters) && (!hasDamage || blank < h.quorum())) {
 		return newest
 	}
 	return nil
@@ -264,7 +273,7 @@ func (h *Holder) source() (newest *voter) {
 // changeFrom returns what a copy lacks: the end of the journal, or else the whole content. A term's first change also
 // stamps the inherited content with its epoch, which settles the writes that an earlier term has left in doubt.
 func (h *Holder) changeFrom(from Version) Change {
-	change := Change{Ballot: h.ballot, To: Version{h.ballot.Epoch, h.offset}}
+	change := Change{Ballot: h.ballot, To: Version{h.ballot.Epoch, h.offset}, Voters: h.list}
 	missed := ^uint64(0)
 	if from.Epoch == h.ballot.Epoch {
 		missed = h.offset - from.Offset
@@ -292,8 +301,8 @@ func (h *Holder) Reason() string {
 			reason = "no response yet"
 		case !h.isLoaded && v.version == Damaged:
 			reason = damagedText
-		case !h.isLoaded && v.version.IsBlank():
-			reason = "it has no copy yet, so it counts only once all voters have answered"
+		case !h.isLoaded && !v.isFilled:
+			reason = "it has no copy yet for this list of voters, so it counts only once all voters have answered"
 		default:
 			continue
 		}

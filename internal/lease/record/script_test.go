@@ -29,6 +29,7 @@ func TestScripts(t *testing.T) {
 //
 //	copy VOTER BALLOT VERSION WRITE…   sets a voter's copy
 //	wipe VOTER, damage VOTER           makes it blank
+//	relist VOTER                       makes it one from another list of voters
 //	term NAME BALLOT [VOTER]           begins a term, on that voter's node, and selects it
 //	as NAME                            selects an earlier term
 //	commit WRITE…                      runs a transaction; a write is KEY=VALUE
@@ -52,11 +53,13 @@ func (s *script) do(l *enginetest.Line) {
 	switch word := l.Word(); word {
 	case "copy":
 		c := s.copies[l.Node()]
-		change := Change{Ballot: readBallot(l)}
+		change := Change{Ballot: readBallot(l), Voters: NewHolder(Ballot{}, zre.ID{}, s.voters).list}
 		_, err := fmt.Sscanf(l.Word(), "%d.%d", &change.To.Epoch, &change.To.Offset)
 		l.Check(err)
 		change.Lines = readWrites(l)
 		c.Apply(&change)
+	case "relist":
+		s.copies[l.Node()].Voters++
 	case "wipe":
 		*s.copies[l.Node()] = Copy{}
 	case "damage":

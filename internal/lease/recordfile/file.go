@@ -81,12 +81,20 @@ func (f *File) resume(last tail) (err error) {
 		return err
 	}
 	f.end = last.end
-	_, err = f.file.WriteAt(last.data, last.start)
-	return cmp.Or(err, disk.Flush(f.file), disk.FlushName(f.path), f.stat())
+	if _, err := f.file.WriteAt(last.data, last.start); err != nil {
+		return err
+	}
+	return cmp.Or(disk.FlushName(f.path), f.flush())
 }
 
-func (f *File) stat() (err error) {
-	f.info, err = f.file.Stat()
+// flush flushes the frames, and then notes that in the head. The next flush includes that note.
+func (f *File) flush() (err error) {
+	if err = disk.FlushData(f.file); err == nil {
+		_, err = f.file.WriteAt(head(f.end), 0)
+	}
+	if err == nil {
+		f.info, err = f.file.Stat()
+	}
 	return err
 }
 
@@ -152,7 +160,7 @@ func (f *File) save(change *record.Change) error {
 // choose reports whether a frame is appended, or the file rewritten. That grows only while a rewrite would fit too,
 // because otherwise it could never shrink.
 func (f *File) choose(content, size int64) (appends bool, _ error) {
-	fits := f.file != nil && f.end+size+minZeros <= f.info.Size()
+	fits := f.file != nil && f.end+size <= f.info.Size()
 	isWasteful := f.end+size > 2*content+slack
 	if fits && !isWasteful {
 		return true, nil
@@ -181,16 +189,15 @@ func (f *File) roomOnDisk() int64 {
 }
 
 func (f *File) append(frame []byte) error {
-	end := f.end + int64(len(frame))
-	if end+minZeros > f.info.Size() { // The size comes first, so that a torn frame does not look like truncation.
-		if err := cmp.Or(f.file.Truncate(end+growth), disk.Flush(f.file)); err != nil {
-			return err
-		}
+	start := f.end
+	f.end += int64(len(frame))
+	if f.end > f.info.Size() {
 		frame = append(frame, make([]byte, growth)...)
 	}
-	_, err := f.file.WriteAt(frame, f.end)
-	f.end = end
-	return cmp.Or(err, disk.FlushData(f.file), f.stat())
+	if _, err := f.file.WriteAt(frame, start); err != nil {
+		return err
+	}
+	return f.flush()
 }
 
 func (f *File) rewrite(kept *record.Copy, frame []byte) (err error) {
@@ -201,12 +208,13 @@ func (f *File) rewrite(kept *record.Copy, frame []byte) (err error) {
 		}
 		f.isDamaged = false
 	}
-	data := []byte(firstLine)
+	data := head(0)
 	if kept == f.copy {
 		data = appendfile.AppendFrame(data, kept.Whole().Append)
 	}
 	data = append(data, frame...)
 	f.end = int64(len(data))
+	copy(data, head(f.end))
 	err = disk.Replace(disk.OS, f.path, 0o600, func(w io.Writer) error {
 		_, err := w.Write(append(data, make([]byte, growth)...))
 		return err
@@ -214,7 +222,10 @@ func (f *File) rewrite(kept *record.Copy, frame []byte) (err error) {
 	if err == nil {
 		f.file, err = disk.OpenFile(disk.OS, f.path, os.O_RDWR, 0o600)
 	}
-	return cmp.Or(err, f.stat())
+	if err == nil {
+		f.info, err = f.file.Stat()
+	}
+	return err
 }
 
 // Close closes the file. A further request would rewrite it.

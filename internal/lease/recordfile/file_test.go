@@ -96,9 +96,10 @@ func TestATornLastFrameIsIgnored(t *testing.T) {
 	begin := v.end
 	check.NoError(t, v.set("a", strings.Repeat("2", 30)))
 	whole, end := check.Must(os.ReadFile(v.path)), v.end
+	copy(whole, head(begin))
 	for at := begin; at < end; at += 3 {
 		for _, hole := range [][2]int64{{at, end}, {begin, at + 4}} { // Its sectors may arrive in any order.
-			torn := bytes.Clone(whole[:end+minZeros])
+			torn := bytes.Clone(whole[:end])
 			clear(torn[hole[0]:hole[1]])
 			check.NoError(t, os.WriteFile(v.path, torn, 0o600))
 			v.restart()
@@ -117,6 +118,8 @@ func TestADamagedFileNeverPassesForAnOlderCopy(t *testing.T) {
 		"the first frame":         func(data []byte) []byte { return data[:len(firstLine)+10] },
 		"truncated in a frame":    func(data []byte) []byte { return data[:bytes.Index(data, []byte("third"))] },
 		"truncated after a frame": func(data []byte) []byte { return data[:bytes.Index(data, []byte("second\n"))+len("second\n")+3] },
+		"the last frame":          func(data []byte) []byte { return bytes.Replace(data, []byte("third"), []byte("thirt"), 1) },
+		"a zeroed end":            func(data []byte) []byte { return append(data[:headSize+40], make([]byte, 9000)...) },
 		"empty":                   func([]byte) []byte { return nil },
 		"zeros":                   func(data []byte) []byte { return make([]byte, len(data)) },
 	} {

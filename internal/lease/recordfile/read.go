@@ -1,8 +1,8 @@
 // Package recordfile stores a voter's copy of a lease's record.
 //
-// After the line "zyre record 1", the file has frames of package appendfile, each with one record.Change. The first
-// creates the copy. Zeros follow the last, so that the next is written in place, and its flush involves no metadata.
-// A file that does not end with zeros has been truncated.
+// The first line is "zyre record 1", and the second has the offset up to which the file is known to be flushed. Frames of
+// package appendfile follow, each with one record.Change. The first creates the copy. The rest of the file is zeros, so
+// that the next frame is written in place, and its flush involves no metadata.
 package recordfile
 
 import (
@@ -19,8 +19,8 @@ import (
 const (
 	version   = 1
 	firstLine = formats.RecordMagic + "1\n"
-	// minZeros is more than can occur in a frame.
-	minZeros = 16
+	// headSize is the length of both lines.
+	headSize = len(firstLine) + len("0000000000\n")
 )
 
 // Read returns the copy in the file at path. The error matches fs.ErrNotExist if there is none, and may match
@@ -50,46 +50,26 @@ func read(path string) (c *record.Copy, last tail, err error) {
 			return nil, last, disk.Newer(path, found, version)
 		}
 	}
-	rest, isRecord := bytes.CutPrefix(data, []byte(firstLine))
-	for isRecord {
-		change, size := parseFrame(rest)
-		if size == 0 {
+	flushed, end := 0, headSize
+	_, err = fmt.Sscanf(string(data[:min(len(data), headSize)]), firstLine+"%d\n", &flushed)
+	c = new(record.Copy)
+	for err == nil && end < len(data) {
+		body, isIntact := appendfile.ParseFrame(data[end:])
+		change, err := record.Parse(body)
+		if !isIntact || err != nil {
 			break
 		}
-		if c == nil {
-			c = new(record.Copy)
-		}
 		c.Apply(&change)
-		start := int64(len(data) - len(rest))
-		last = tail{rest, start, start + int64(size)}
-		rest = rest[size:]
+		last = tail{data[end:], int64(end), int64(end + appendfile.FrameHeadSize + len(body))}
+		end = int(last.end)
 	}
-	// Only the last frame can be torn, and it was not confirmed. An older state must not pass for the latest.
-	if c == nil || !bytes.HasSuffix(rest, make([]byte, minZeros)) || hasFrame(rest) {
+	// A torn frame was never confirmed. After any other damage, an older state must not pass for the latest.
+	if end == headSize || end < flushed {
 		return nil, last, fmt.Errorf("%s is %w", path, disk.ErrDamaged)
 	}
-	clear(rest)
+	clear(data[end:])
 	return c, last, nil
 }
 
-// parseFrame returns the first change in b with the size of its frame, or a size of 0.
-func parseFrame(b []byte) (change record.Change, size int) {
-	if len(b) <= appendfile.FrameHeadSize || b[appendfile.FrameHeadSize]-'0' > 9 { // It saves computing a checksum.
-		return change, 0
-	}
-	body, isIntact := appendfile.ParseFrame(b)
-	change, err := record.Parse(body)
-	if !isIntact || err != nil {
-		return change, 0
-	}
-	return change, appendfile.FrameHeadSize + len(body)
-}
-
-func hasFrame(b []byte) bool {
-	for i := range b {
-		if _, size := parseFrame(b[i:]); size > 0 {
-			return true
-		}
-	}
-	return false
-}
+// head returns the lines for a file that is flushed up to end.
+func head(end int64) []byte { return fmt.Appendf(nil, "%s%010d\n", firstLine, end) }

@@ -17,7 +17,6 @@ import (
 )
 
 // recordScene has three voters. Their files were just rewritten, so the last quarter reaches into the first frame.
-// The loss of only later frames looks like an interrupted write.
 var recordScene = &scene{
 	write: func(s *session) {
 		s.run("mkdir d e f")

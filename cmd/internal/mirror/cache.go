@@ -58,8 +58,8 @@ func (c *listingCache) save(pages tree.Pages) {
 		c.size = 0
 	}
 	var frames []byte
-	for i := range pages {
-		if page := &pages[i]; !c.has[page.ID] {
+	for _, page := range pages {
+		if !c.has[page.ID] {
 			frames = appendfile.AppendFrame(frames, func(b []byte) []byte { return append(b, page.Data...) })
 			c.has[page.ID] = true
 		}

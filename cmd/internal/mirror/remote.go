@@ -80,10 +80,7 @@ func (s *keptSession) update(ctx context.Context, from remote, ids []byte) (tree
 	add := func(i int, page tree.Page) {
 		pages[i] = page
 		entries += len(page.Entries)
-		size += len(page.Data)
-		for _, e := range page.Entries {
-			size += len(e.Name)
-		}
+		size += page.Size
 		if page.ID != tree.PageID(ids[i*len(page.ID):]) || entries > 2*MaxEntries || size > maxListingBytes {
 			cancel(tree.ErrMalformed)
 		}

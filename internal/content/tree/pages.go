@@ -26,6 +26,7 @@ type Page struct {
 	ID      PageID
 	Data    []byte
 	Entries Listing
+	Size    int // of Data and of the names in full; only ParsePage sets it
 }
 
 // Pages is a whole listing in pages.
@@ -36,8 +37,6 @@ func IDOf(data []byte) PageID {
 	sum := sha256.Sum256(data)
 	return PageID(sum[:])
 }
-
-func newPage(data []byte, entries Listing) Page { return Page{IDOf(data), data, entries} }
 
 // IDs returns the concatenated IDs of the pages.
 func (p Pages) IDs() []byte {
@@ -87,10 +86,11 @@ func firstPage(l Listing) Page {
 		hash.Reset()
 		hash.Write([]byte(e.Name))
 		if hash.Sum32()>>8%meanPage == 0 || i+1 == maxPage {
-			return newPage(data, l[:i+1])
+			l = l[:i+1]
+			break
 		}
 	}
-	return newPage(data, l)
+	return Page{ID: IDOf(data), Data: data, Entries: l}
 }
 
 // ErrMalformed means that a peer's pages do not contain a listing.
@@ -120,8 +120,8 @@ func ParsePage(data []byte) (page Page, err error) {
 		return taken
 	}
 	const anyValue = -1
-	var entries Listing
-	for last := ""; err == nil && len(rest) > 0 && len(entries) < maxPage; {
+	page = Page{ID: IDOf(data), Data: data, Size: len(data)}
+	for last := ""; err == nil && len(rest) > 0 && len(page.Entries) < maxPage; {
 		shared := number(int64(len(last)))
 		more := number(maxName - shared)
 		e := &Entry{Kind: Kind(number(int64(Unknown))), Mode: fs.FileMode(number(int64(fs.ModePerm))), Group: int(number(anyValue))}
@@ -135,13 +135,14 @@ func ParsePage(data []byte) (page Page, err error) {
 		if (e.Name != "" && engine.CheckName(e.Name) != nil) || (e.Kind.HasContent() && e.Digest == Digest{}) {
 			err = ErrMalformed
 		}
-		entries = append(entries, e)
+		page.Entries = append(page.Entries, e)
+		page.Size += len(e.Name)
 		last = e.Name
 	}
-	if err != nil || len(rest) > 0 || len(entries) == 0 {
+	if err != nil || len(rest) > 0 || len(page.Entries) == 0 {
 		return Page{}, ErrMalformed
 	}
-	return newPage(data, entries), nil
+	return page, nil
 }
 
 // Listing joins the pages. It fails unless they form a Listing.

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
@@ -80,20 +81,14 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 // the download counts them as already present.
 func (g *Get) present() int64 {
 	g.mu.Lock()
-	begun := map[int]int64{}
-	for piece, at := range g.partialBytes {
-		begun[piece] = at
-		if gaps := g.gaps[piece]; gaps != nil {
-			begun[piece] = bytesIn(gaps) - bytesIn(rangesFrom(gaps, at))
-		}
-	}
+	gaps := maps.Clone(g.gaps)
 	g.mu.Unlock()
 	g.writeMu.Lock()
 	defer g.writeMu.Unlock()
 	n := g.bytes
-	for piece, bytes := range begun {
-		if !g.have[piece] {
-			n += bytes
+	for piece, missing := range gaps {
+		if _, size := g.layout.Span(piece); !g.have[piece] {
+			n += size - bytesIn(missing) - g.reused[piece]
 		}
 	}
 	return n
@@ -203,11 +198,8 @@ func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte) error
 	sum := newPieceDigest()
 	for i := range g.have {
 		off, n := g.layout.Span(i)
-		if received := filemq.Within(have, off); received < n {
+		if filemq.Within(have, off) < n {
 			g.mu.Lock()
-			if received > 0 {
-				g.partialBytes[i] = received
-			}
 			if gaps := gapsOf(have, off, n); bytesIn(gaps) < n {
 				g.gaps[i] = gaps
 				g.reused[i] = n - bytesIn(gaps)

@@ -15,24 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// If a connection ends within a piece, or either end is killed, only the rest of the
-// piece is requested again, from publishers that support it. The whole piece is then
-// verified.
-
-// resumeOffset returns the offset from which to request a piece, and records it. The
-// caller must hold mu.
-func (g *Get) resumeOffset(r swarm.Request) uint32 {
-	s := g.sources[r.Source]
-	if s == nil || !s.supportsOffset || g.sums == nil || g.partialBytes[r.Piece] == 0 {
-		return 0
-	}
-	if s.resumeOffsets == nil {
-		s.resumeOffsets = map[int]int64{}
-	}
-	s.resumeOffsets[r.Piece] = g.partialBytes[r.Piece]
-	return uint32(g.partialBytes[r.Piece])
-}
-
 // discardPartial requests a whole piece again, because the part that had arrived may be
 // wrong.
 func (g *Get) discardPartial(s *source, piece int) {
@@ -42,7 +24,6 @@ func (g *Get) discardPartial(s *source, piece int) {
 	delete(g.reused, piece)
 	g.writeMu.Unlock()
 	g.step(func(fx *swarm.Effects) {
-		delete(g.partialBytes, piece)
 		delete(g.gaps, piece)
 		g.fetch.Spoilt(g.now(), s.number, piece, fx)
 	})
@@ -109,13 +90,12 @@ type Get struct {
 	sums            []byte               // guarded by mu; digests of all pieces; nil while the publisher is the only source
 	fetchingDigests bool                 // guarded by mu; requestDigests is running
 	pendingHolders  []*source            // guarded by mu; holders to connect to when sums is known
-	partialBytes    map[int]int64        // guarded by mu; bytes received of each incomplete piece
-	gaps            map[int][]deltaRange // guarded by mu; ranges initially missing from partly present pieces
+	gaps            map[int][]deltaRange // guarded by mu; ranges missing from partly present pieces
 }
 
 // Get prepares the download of a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {
-	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}, partialBytes: map[int]int64{}}
+	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}}
 	g.reused = map[int]int64{}
 	g.gaps = map[int][]deltaRange{}
 	g.ctx, g.stop = context.WithCancelCause(h.ctx)
@@ -277,15 +257,12 @@ func (g *Get) send(to int, m *swarm.Msg) {
 }
 
 // begin handles the start of a piece from s. It returns the digests, if they are known,
-// and the offset from which the piece was requested, or its ranges. asked is false if it
-// was not requested.
-func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []deltaRange, asked bool) {
+// and the requested ranges, or nil for the whole piece. asked is false if it was not requested.
+func (g *Get) begin(s *source, piece int) (sums []byte, gaps []deltaRange, asked bool) {
 	g.mu.Lock()
 	asked = g.fetch.Asked(s.number, piece)
 	sums = g.sums
-	rest = s.resumeOffsets[piece]
 	gaps = s.gaps[piece]
-	delete(s.resumeOffsets, piece)
 	delete(s.gaps, piece)
 	g.mu.Unlock()
 	g.writeMu.Lock()
@@ -293,7 +270,7 @@ func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []delta
 	if asked && !g.have[piece] {
 		g.inFlight[piece]++
 	}
-	return sums, rest, gaps, asked
+	return sums, gaps, asked
 }
 
 // write writes a part of a piece, unless the piece is complete.

@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// If a piece is partly present, only its gaps are requested. The whole piece is then
-// verified, if the digests are known.
+// If a piece is partly present, because an old version had parts of it or a connection ended within it, only
+// its gaps are requested. The whole piece is then verified, if the digests are known.
 
 // gapsOf returns the ranges within the n bytes at off that have does not cover. If there are too
 // many, the last range extends over all remaining ones.
@@ -39,16 +39,6 @@ func bytesIn(ranges []deltaRange) (n int64) {
 	return n
 }
 
-// rangesFrom returns the parts of ranges at or after an offset, without modifying ranges.
-func rangesFrom(ranges []deltaRange, from int64) (left []deltaRange) {
-	for _, r := range ranges {
-		if r.End > from {
-			left = append(left, deltaRange{Start: max(r.Start, from), End: r.End})
-		}
-	}
-	return left
-}
-
 // request returns the message that asks for what is missing of a piece, and records that. The
 // caller must hold mu.
 func (g *Get) request(r swarm.Request) *swarm.Msg {
@@ -58,46 +48,17 @@ func (g *Get) request(r swarm.Request) *swarm.Msg {
 		return m
 	}
 	delete(s.gaps, r.Piece)
-	gaps := rangesFrom(g.gaps[r.Piece], g.partialBytes[r.Piece])
+	gaps := g.gaps[r.Piece]
 	if len(gaps) == 0 {
-		m.Offset = g.resumeOffset(r)
 		return m
 	}
 	if s.gaps == nil {
 		s.gaps = map[int][]deltaRange{}
 	}
-	s.gaps[r.Piece] = gaps
+	s.gaps[r.Piece] = slices.Clone(gaps) // receivePiece modifies them
 	m.Kind = swarm.Ranges
 	m.Data = appendRanges(nil, gaps)
 	return m
-}
-
-// receiveRange handles a part of a piece whose gaps were requested.
-func (s *source) receiveRange(m *swarm.Msg) error {
-	next := &s.awaited[0]
-	end := next.Start + int64(len(m.Data))
-	if int(m.Piece) != s.piece || int64(m.Offset) != next.Start || end > next.End {
-		return errMessages
-	}
-	if !s.store(m) {
-		return nil
-	}
-	next.Start = end
-	s.at = end
-	if end == next.End {
-		s.awaited = s.awaited[1:]
-	}
-	if len(s.awaited) > 0 {
-		return nil
-	}
-	s.at = 0
-	g := s.g
-	if g.isIntact(s.sum, s.sums, s.piece) {
-		g.arrived(s, s.piece)
-	} else {
-		g.discardPartial(s, s.piece)
-	}
-	return nil
 }
 
 // handleRanges handles the request for parts of a piece.

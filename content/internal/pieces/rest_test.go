@@ -1,9 +1,12 @@
 package pieces
 
 import (
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -22,7 +25,7 @@ func (l *partialPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
 		case m.Kind == swarm.Want && m.Digests:
 			l.say(conn, swarm.Msg{Kind: swarm.Digests, Sums: l.sums})
 		case m.Kind == swarm.Look:
-			l.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, l.layout.Count())).Offsets()})
+			l.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, l.layout.Count()))})
 		case m.Kind == swarm.Ask:
 			l.asked.Add(1)
 			gift := l.validPiece(m.Piece)
@@ -60,4 +63,41 @@ func TestUnrequestedPartialPieceIsRejected(t *testing.T) {
 	if n := mallory.asked.Load(); n > swarm.Pending {
 		t.Errorf("asked %d times", n)
 	}
+}
+
+// halfPiecePublisher sends the first half of a piece, and disconnects.
+type halfPiecePublisher struct{ impostor }
+
+func (l *halfPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
+	for n := range b.Len() {
+		switch m, _ := swarm.Parse(b.Head(n)); m.Kind {
+		case swarm.Look:
+			l.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, l.layout.Count()))})
+		case swarm.Ask:
+			half := l.validPiece(m.Piece)
+			half.Data = half.Data[:len(half.Data)/2]
+			l.say(conn, half)
+			conn.CloseWhenFlushed(time.Minute)
+			return
+		default:
+		}
+	}
+	conn.Flush()
+}
+
+func TestAnotherPublisherSendsOnlyTheRestOfAPiece(t *testing.T) {
+	alice := newPeer(t, true)
+	data, e := alice.publish(5)
+	first := &halfPiecePublisher{t: t, layout: swarm.LayoutOf(e.Size), data: data}
+	bob := newPeer(t, false).get(e, nil)
+	check.NoError(t, bob.Ask(t.Context(), answerAs(t, first)))
+	go func() { bob.done <- bob.Run(t.Context()) }()
+	for isGone := false; !isGone; runtime.Gosched() {
+		bob.mu.Lock()
+		isGone = bob.fetch.Alone()
+		bob.mu.Unlock()
+	}
+	check.NoError(t, bob.Ask(t.Context(), alice.origin()))
+	bob.has(data)
+	check.Equal(t, "sent bytes", int64(alice.Stats().Sent), e.Size-first.layout.Piece/2)
 }

@@ -27,12 +27,10 @@ type source struct {
 
 	answer chan error // the first answer of a publisher: nil if it has the file
 
-	number         int                  // number in g.fetch, or -1; guarded by g.mu
-	peers          []swarm.Holder       // other receivers that it listed before it was assigned a number; guarded by g.mu
-	closed         bool                 // guarded by g.mu
-	supportsOffset bool                 // guarded by g.mu; it can send the rest of a piece
-	resumeOffsets  map[int]int64        // guarded by g.mu; offsets of requested pieces that have not begun
-	gaps           map[int][]deltaRange // guarded by g.mu; ranges of requested pieces that have not begun
+	number int                  // number in g.fetch, or -1; guarded by g.mu
+	peers  []swarm.Holder       // other receivers that it listed before it was assigned a number; guarded by g.mu
+	closed bool                 // guarded by g.mu
+	gaps   map[int][]deltaRange // guarded by g.mu; ranges of requested pieces that have not begun
 
 	batches   chan *link.Batch // large messages to write; used only by the callbacks
 	unwritten sync.WaitGroup   // number of messages in batches, or being written
@@ -41,9 +39,8 @@ type source struct {
 	invalid bool         // an invalid message has arrived, so all later ones are ignored
 	greeted bool         // a publisher has answered
 	piece   int          // the piece that is arriving
-	at      int64        // number of its bytes that have arrived
-	resumed bool         // its first bytes came from an earlier connection
-	awaited []deltaRange // what is left of its ranges, if only those were requested
+	isWhole bool         // all of it was requested
+	awaited []deltaRange // what is left of it; empty between pieces
 	sums    []byte       // digests of all pieces; nil if only the whole file is verified
 	sum     *pieceDigest
 }
@@ -234,9 +231,6 @@ func (s *source) handle(m *swarm.Msg) error {
 	case swarm.Has:
 		if s.publishes && !s.greeted {
 			s.greeted = true
-			g.mu.Lock()
-			s.supportsOffset = m.Have.HasOffsets(g.layout.Count())
-			g.mu.Unlock()
 			s.reply(nil)
 			return nil
 		}
@@ -297,55 +291,52 @@ func (s *source) asked() bool {
 // receivePiece handles part of a piece. The data is written immediately, but is counted only once
 // the piece is complete and verified.
 func (s *source) receivePiece(m *swarm.Msg) error {
-	g, piece, n := s.g, int(m.Piece), int64(len(m.Data))
-	off, size := g.layout.Span(piece)
-	if s.at == 0 {
-		sums, rest, gaps, asked := g.begin(s, piece)
-		if !asked {
-			return errMessages
-		}
-		s.piece = piece
-		s.sums = sums
-		if s.sum == nil {
-			s.sum = newPieceDigest()
-		}
-		s.sum.Reset()
-		s.awaited = gaps
-		s.resumed = m.Offset > 0 && gaps == nil
-		if s.resumed {
-			from := int64(m.Offset)
-			if sums == nil || from != rest || from >= size || s.sum.read(g.readPart, off, from) != nil {
-				return errMessages // it was not requested from that offset
-			}
-			s.at = from
-		}
-	}
-	if len(s.awaited) > 0 {
-		return s.receiveRange(m)
-	}
-	if piece != s.piece || int64(m.Offset) != s.at || s.at+n > size {
+	g, piece := s.g, int(m.Piece)
+	if len(s.awaited) == 0 && !s.beginPiece(piece) {
 		return errMessages
 	}
-	if s.sums != nil {
+	next := &s.awaited[0]
+	end := next.Start + int64(len(m.Data))
+	if piece != s.piece || int64(m.Offset) != next.Start || end > next.End {
+		return errMessages
+	}
+	if s.isWhole && s.sums != nil {
 		_, _ = s.sum.Write(m.Data) // never fails
 	}
 	if !s.store(m) {
 		return nil
 	}
-	s.at += n
-	if s.at < size {
-		return nil
+	next.Start = end
+	if end == next.End {
+		s.awaited = s.awaited[1:]
 	}
-	s.at = 0
-	if s.sums != nil && !s.sum.matches(s.sums, piece) {
-		if s.resumed {
-			g.discardPartial(s, piece)
-			return nil
-		}
+	switch {
+	case len(s.awaited) > 0:
+	case s.isWhole && s.sums != nil && !s.sum.matches(s.sums, piece):
 		return fmt.Errorf("%w: piece digest mismatch", errMessages)
+	case !s.isWhole && !g.isIntact(s.sum, s.sums, piece):
+		g.discardPartial(s, piece)
+	default:
+		g.arrived(s, piece)
 	}
-	g.arrived(s, piece)
 	return nil
+}
+
+// beginPiece prepares for the first message of a piece, and reports whether that was requested.
+func (s *source) beginPiece(piece int) bool {
+	sums, gaps, asked := s.g.begin(s, piece)
+	if !asked {
+		return false
+	}
+	s.piece = piece
+	s.sums = sums
+	s.sum = newPieceDigest()
+	s.awaited = gaps
+	s.isWhole = gaps == nil
+	if _, size := s.g.layout.Span(piece); s.isWhole {
+		s.awaited = []deltaRange{{End: size}}
+	}
+	return true
 }
 
 // store writes the data of a PIECE. It reports false if the disk of this node has failed.
@@ -377,8 +368,8 @@ func (s *source) Closed(conn *link.Conn, err error) {
 	}
 	g.mu.Lock()
 	s.closed = true
-	if s.at > 0 && s.publishes {
-		g.partialBytes[s.piece] = s.at
+	if len(s.awaited) > 0 && s.publishes && !s.invalid {
+		g.gaps[s.piece] = s.awaited
 	}
 	known := g.fetch != nil && s.number >= 0
 	g.mu.Unlock()

@@ -65,11 +65,10 @@ type uploader struct {
 	closed   bool         // guarded by mu
 }
 
-// pieceRange is the rest of a piece from an offset, or selected ranges of it.
+// pieceRange is a piece, or selected ranges of it.
 type pieceRange struct {
 	piece int
-	from  int64
-	only  []deltaRange // if set, it replaces from
+	only  []deltaRange // nil for the whole piece
 }
 
 // Receive handles requests.
@@ -106,7 +105,7 @@ func (g *uploader) handle(m *swarm.Msg) bool {
 	}
 	switch m.Kind {
 	case swarm.Ask:
-		return g.handleAsk(pieceRange{piece: int(m.Piece), from: int64(m.Offset)}, m.Need)
+		return g.handleAsk(pieceRange{piece: int(m.Piece)}, m.Need)
 	case swarm.Ranges:
 		return g.handleRanges(m)
 	case swarm.Cut:
@@ -125,7 +124,7 @@ func (g *uploader) handle(m *swarm.Msg) bool {
 		g.file.mu.Lock()
 		have := g.file.share.Have()
 		g.file.mu.Unlock()
-		g.send(&swarm.Msg{Kind: swarm.Has, Have: have.Offsets()})
+		g.send(&swarm.Msg{Kind: swarm.Has, Have: have})
 	default:
 		return false
 	}
@@ -160,8 +159,7 @@ func (g *uploader) handleWant(m *swarm.Msg) bool {
 
 func (g *uploader) send(m *swarm.Msg) { g.conn.Queue(m.Append(nil), nil) }
 
-// handleAsk sends a piece, or redirects the receiver to other holders. A receiver that has to wait
-// for a piece gets it from byte 0, unless it requested specific ranges.
+// handleAsk sends a piece, or redirects the receiver to other holders.
 func (g *uploader) handleAsk(p pieceRange, need swarm.Need) bool {
 	g.file.mu.Lock()
 	answer, others := g.file.share.Asked(g.number, g.holder, p.piece, need)
@@ -231,9 +229,9 @@ func (g *uploader) piece(p pieceRange, buf *buffer) error {
 	f.mu.Unlock()
 	ranges := p.only
 	if ranges == nil {
-		ranges = []deltaRange{{Start: p.from, End: size}}
+		ranges = []deltaRange{{End: size}}
 	}
-	if p.from >= size || ranges[len(ranges)-1].End > size {
+	if ranges[len(ranges)-1].End > size {
 		return errOffset
 	}
 	for _, r := range ranges {

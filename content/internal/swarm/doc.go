@@ -39,7 +39,7 @@
 //	        AA A8
 //
 //	1   WANT       version:1 = 1  digests:1  port:2  sha256:32  name:longstr
-//	2   ASK        piece:4  need:1  [offset:4, not 0]
+//	2   ASK        piece:4  need:1
 //	3   THERE      bytes:8
 //	4   WITHOUT    holder
 //	5   LOOK
@@ -49,7 +49,7 @@
 //	17  PIECE      piece:4  offset:4  data
 //	18  ELSEWHERE  piece:4  holder …
 //	19  NO         piece:4  reason
-//	20  HAS        set  [offsets:1]
+//	20  HAS        set
 //	21  PEERS      holder …
 //	22  CHUNKS     size:varint  digest:8 …
 //	23  PACKED     data
@@ -67,8 +67,7 @@
 // the whole file, piece is FFFFFFFF.
 //
 // The reply to LOOK is HAS, with one bit per piece, starting at the lowest bit of the first byte.
-// If the set is followed by offsets = 1, an ASK may include the offset at which to resume the
-// piece, although the reply may still start at byte 0.
+// Any further bits are ignored.
 //
 // A holder is port:2 address:16 key:32, with IPv4 addresses mapped to IPv6, and a zero key without
 // CURVE. A longstr has a four-byte length prefix. data, reason, set and lists extend to the end of

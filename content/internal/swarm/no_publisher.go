@@ -137,23 +137,5 @@ func SetOf(present []bool) Set {
 	return s
 }
 
-// offsets follows the set in a HAS if the sender accepts an ASK with an offset.
-const offsets = 1
-
-// Offsets returns the set followed by the flag that announces support for an ASK with an offset. A
-// set of MaxPieces has no room for the flag.
-func (s Set) Offsets() Set {
-	if len(s) == MaxPieces/8 {
-		return s
-	}
-	return append(s, offsets)
-}
-
-// HasOffsets reports whether the set carries that flag.
-func (s Set) HasOffsets(pieces int) bool {
-	n := (pieces + 7) / 8
-	return len(s) > n && s[n]&offsets != 0
-}
-
 // Has reports whether a piece is in the set.
 func (s Set) Has(piece int) bool { return piece/8 < len(s) && s[piece/8]&(1<<(piece%8)) != 0 }

@@ -129,22 +129,9 @@ func TestStuckAfterPatienceWithoutProgress(t *testing.T) {
 	}
 }
 
-func TestSetAnnouncesOffsets(t *testing.T) {
-	set := SetOf([]bool{0: true, 8: true})
-	if set.HasOffsets(9) {
-		t.Error("a plain set announces offsets")
-	}
-	if append(set, 0).HasOffsets(9) {
-		t.Error("a zero flag announces offsets")
-	}
-	if !set.Offsets().HasOffsets(9) {
-		t.Error("the flag is not recognized")
-	}
-	if set.Has(16) {
+func TestSetHasNoPieceBeyondItsEnd(t *testing.T) {
+	if SetOf([]bool{0: true, 8: true}).Has(16) {
 		t.Error("the set contains a piece beyond its end")
-	}
-	if n := len(SetOf(make([]bool, MaxPieces)).Offsets()); n != MaxPieces/8 {
-		t.Errorf("the largest set has %d bytes, want %d", n, MaxPieces/8)
 	}
 }
 

@@ -70,7 +70,7 @@ type Msg struct {
 
 	Sums []byte // Digests: 32 bytes each; in a parsed message, it shares the memory of the frame
 
-	Offset uint32 // Piece, Ask: offset in the piece
+	Offset uint32 // Piece: offset in the piece
 	Data   []byte // Piece, Ranges, Chunks, Packed; in a parsed message, it shares the memory of the frame
 
 	Holders []Holder // Elsewhere, Peers; Without has one
@@ -104,9 +104,7 @@ func (m *Msg) Append(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint32(dst, m.Piece)
 	switch m.Kind {
 	case Ask:
-		if dst = append(dst, byte(m.Need)); m.Offset > 0 {
-			dst = binary.BigEndian.AppendUint32(dst, m.Offset)
-		}
+		dst = append(dst, byte(m.Need))
 	case Ranges:
 		dst = append(append(dst, byte(m.Need)), m.Data...)
 	case Piece:
@@ -206,15 +204,10 @@ func (m *Msg) parseWant(b []byte) bool {
 func (m *Msg) parsePiece(b []byte) bool {
 	switch m.Kind {
 	case Ask:
-		validLength := len(b) == 1 || len(b) == 5
-		if !validLength || Need(b[0]) > Must {
+		if len(b) != 1 || Need(b[0]) > Must {
 			return false
 		}
 		m.Need = Need(b[0])
-		if len(b) == 5 {
-			m.Offset = binary.BigEndian.Uint32(b[1:])
-			return m.Offset > 0 // a request for the whole piece omits the offset
-		}
 	case Ranges:
 		if len(b) <= 1 || Need(b[0]) > Must {
 			return false

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -109,12 +110,7 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 	got, had, err := inbox.Fetch(ctx, f.op.Entry, from, f.progress)
 	f.cancel(nil)
 	k.c.mu.Lock()
-	for i := range k.fetches {
-		if k.fetches[i] == f {
-			k.fetches = append(k.fetches[:i], k.fetches[i+1:]...)
-			break
-		}
-	}
+	k.fetches = slices.DeleteFunc(k.fetches, func(other *fetch) bool { return other == f })
 	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Err: err, Never: isFinal(err), IsFailure: errors.Is(err, verdict.ErrFinal)}
 	in.Ended = f.ended && err != nil
 	in.Plain = errors.Is(err, ErrPieces)

@@ -55,9 +55,6 @@ func (k *inboxWriter) init(c *Client) {
 	k.failed = map[uint64]bool{}
 }
 
-// working reports whether the inboxes are busy. The caller must hold mu.
-func (k *inboxWriter) working() bool { return k.running }
-
 // add queues keeps. The caller must hold mu, and call write after it has unlocked it.
 func (k *inboxWriter) add(keeps []engine.Keep) {
 	k.queue = append(k.queue, keeps...)
@@ -65,15 +62,6 @@ func (k *inboxWriter) add(keeps []engine.Keep) {
 	for i := range keeps {
 		k.bytesLeft += int64(len(keeps[i].Data))
 	}
-}
-
-// activeCommits returns the serials of the commits that are running. The caller must hold
-// mu.
-func (k *inboxWriter) activeCommits() (serials []uint64) {
-	for _, c := range k.commits {
-		serials = append(serials, c.serial)
-	}
-	return serials
 }
 
 // pending implements hooks.FileClient.Pending.
@@ -246,14 +234,7 @@ func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 // await waits for the commit of the same file. The caller must hold mu. await unlocks it
 // meanwhile.
 func (k *inboxWriter) await(sub int, path string) {
-	for {
-		found := false
-		for _, c := range k.commits {
-			found = found || (c.sub == sub && c.path == path)
-		}
-		if !found {
-			return
-		}
+	for slices.ContainsFunc(k.commits, func(c commit) bool { return c.sub == sub && c.path == path }) {
 		k.cond.Wait()
 	}
 }
@@ -290,12 +271,7 @@ func (k *inboxWriter) commit(op *engine.Keep, part Partial) {
 		}
 		k.c.mu.Lock()
 		k.small -= small
-		for i := range k.commits {
-			if k.commits[i].serial == serial {
-				k.commits = append(k.commits[:i], k.commits[i+1:]...)
-				break
-			}
-		}
+		k.commits = slices.DeleteFunc(k.commits, func(c commit) bool { return c.serial == serial })
 		k.report(serial, e, err)
 		k.cond.Broadcast()
 		k.c.unlockAndWait()
@@ -307,13 +283,14 @@ type prepare struct {
 	c *Client
 	engine.Prepare
 	tickets uint64   // Keeps to wait for
-	commits []uint64 // commits to wait for
+	commits []commit // commits to wait for
 }
 
 // run waits for the Keeps that were queued before it, so that nothing is sent again.
 func (p *prepare) run() {
 	c, k := p.c, &p.c.writer
-	mustWait := func() bool { return k.doneTicket < p.tickets || k.anyActive(p.commits) }
+	isRunning := func(earlier commit) bool { return slices.Contains(k.commits, earlier) }
+	mustWait := func() bool { return k.doneTicket < p.tickets || slices.ContainsFunc(p.commits, isRunning) }
 	c.mu.Lock()
 	for !c.stopped && mustWait() {
 		k.cond.Wait()
@@ -330,15 +307,6 @@ func (p *prepare) run() {
 		c.step(in)
 	}
 	c.unlock()
-}
-
-func (k *inboxWriter) anyActive(serials []uint64) bool {
-	for _, c := range k.commits {
-		if slices.Contains(serials, c.serial) {
-			return true
-		}
-	}
-	return false
 }
 
 // listInbox fills in the files of an inbox.

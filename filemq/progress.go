@@ -20,7 +20,7 @@ func (c *Client) busy() bool {
 		}
 	}
 	// A slow Notify keeps the server's answers from being read.
-	return c.notifying || c.writer.working()
+	return c.notifying || c.writer.running
 }
 
 // Moved returns the number of bytes received and sent on the latest connection. Unlike Stats and

@@ -35,7 +35,6 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}, mounts: make([]mountState, len(cfg.Mounts))}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
 	s.server.Options = hooks.Of(&cfg).Results
-	s.server.Options.IsReceiving = s.isReceiving
 	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe

@@ -12,10 +12,9 @@ import (
 
 // serverConn is a connection from one client. It implements link.Handler.
 type serverConn struct {
-	s        *Server
-	link     engine.Link
-	conn     *link.Conn
-	received int64 // guarded by s.mu; the bytes that conn had read at the last message or check
+	s    *Server
+	link engine.Link
+	conn *link.Conn
 
 	loader
 	msgs []wire.Msg // used only by Receive, to avoid allocations
@@ -62,7 +61,6 @@ func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 	if s.stopped {
 		return
 	}
-	ln.received, _ = ln.conn.Moved()
 	if len(msgs) > 0 {
 		s.step(&engine.Read{Link: ln.link, Msgs: msgs})
 	}
@@ -70,20 +68,6 @@ func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 		s.step(&engine.Malformed{Link: ln.link, Frames: len(bad), What: bad[0].Error()})
 	}
 	ln.msgs = linkdriver.Reuse(msgs)
-}
-
-// minUpload is how many bytes of a long message must arrive within ServerConfig.Timeout.
-const minUpload = 16 << 10
-
-// isReceiving implements verdict.Options.IsReceiving. The caller must hold mu.
-func (s *Server) isReceiving(l uint64) bool {
-	ln := s.conns[engine.Link(l)]
-	if ln == nil {
-		return false
-	}
-	before := ln.received
-	ln.received, _ = ln.conn.Moved()
-	return ln.received-before >= minUpload
 }
 
 var errFrames = errors.New("more than one frame")

@@ -220,11 +220,7 @@ func (c *Client) abandonFile(now mono.Time, cur *incomingFile, why error, fx *Ef
 func (c *Client) fileFailed(now mono.Time, a *incomingFile, why error, fx *Effects) {
 	c.stats.Failed++
 	fx.Events = append(fx.Events, Event{Kind: Failed, Link: c.server.link, Path: a.path, Entry: a.entry, Offset: a.at, Err: why})
-	for _, w := range c.subs {
-		if w.sub == a.sub {
-			c.repair(now, w)
-		}
-	}
+	c.repair(now, c.subs[a.sub])
 }
 
 // remove performs a deletion. It ignores the offset and the chunk, in which C leaves stale values.

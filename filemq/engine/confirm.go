@@ -52,5 +52,4 @@ func (c *client) failUnconfirmed(fx *Effects) {
 	if last := c.confirm.last; c.confirm.open > 0 && last.Path != "" {
 		c.emit(Event{Kind: Failed, Path: last.Path, Entry: last, Err: errors.New("the client left before it confirmed the file")}, fx)
 	}
-	c.confirm = confirmation{}
 }

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/internal/wire"
@@ -121,9 +120,7 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 	a.from = in.From
 	c.stats.Resumed += uint64(in.From)
 	if in.Plain {
-		if i := slices.IndexFunc(c.subs, func(w *subscription) bool { return w.sub == a.sub }); i >= 0 {
-			c.subs[i].plain = true
-		}
+		c.subs[a.sub].plain = true
 	}
 	c.server.sent = now
 	if a.delta && in.Err != nil && !in.Never {

@@ -220,18 +220,10 @@ func (s *Server) sendNotice(c *client, header, value string, fx *Effects) {
 // wake makes sure that tick runs at t or earlier.
 func (s *Server) wake(t mono.Time) { s.next = s.next.Min(t) }
 
-func (s *Server) isReceiving(c *client) bool {
-	ask := s.tree.options.IsReceiving
-	return ask != nil && ask(uint64(c.link))
-}
-
 // tick handles the expired deadlines, and schedules the next tick.
 func (s *Server) tick(now mono.Time, fx *Effects) {
 	s.next = mono.Never
 	for _, c := range slices.Clone(s.clients) {
-		if now >= c.lastHeard.Add(s.cfg.Timeout) && s.isReceiving(c) {
-			c.lastHeard = now
-		}
 		if now >= c.lastHeard.Add(s.cfg.Timeout) {
 			fx.Closes = append(fx.Closes, Close{Link: c.link, Reason: "silent"})
 			s.remove(c, "silent", fx)

@@ -16,17 +16,23 @@ import (
 
 // client is the connection of one client.
 type client struct {
-	link       Link
-	remote     netip.AddrPort
-	key        curve.Key
-	owner      fairshare.Owner
-	clientName string    // the name that it has sent
-	ready      bool      // it has sent OHAI
-	greeting   bool      // it has sent only its first OHAI, so a subscription may follow
-	refused    bool      // a request was refused, and all later ones are ignored
-	lastHeard  mono.Time // when it last sent or accepted something
-	queued     int       // bytes that the network has not accepted yet
+	link      Link
+	remote    netip.AddrPort
+	key       curve.Key
+	owner     fairshare.Owner
+	greeting  bool      // it has sent only its first OHAI, so a subscription may follow
+	refused   bool      // a request was refused, and all later ones are ignored
+	lastHeard mono.Time // when it last sent or accepted something
+	queued    int       // bytes that the network has not accepted yet
+	loading   bool      // waits for a Loaded
+	digesting Entry     // the file whose SHA-1 is being loaded; no Path when loading content
+	session
+}
 
+// session is the state of a client since its first OHAI.
+type session struct {
+	clientName    string // the name that it has sent
+	ready         bool   // it has sent OHAI
 	wantsChanging bool   // it has sent X-CHANGING
 	changing      string // the last value of that header
 
@@ -43,8 +49,6 @@ type client struct {
 	isBusy    bool   // as last observed
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
-	loading   bool  // waits for a Loaded
-	digesting Entry // the file whose SHA-1 is being loaded; no Path when loading content
 	retries   []retry
 	confirm   confirmation
 	inPieces  map[string]SHA256 // files that it gets in pieces
@@ -139,18 +143,6 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 		c.emit(Event{Kind: Disconnected, Err: errors.New(why), Behind: wasBehind}, fx)
 	}
 	s.drop(c, fx)
-	c.clientName = ""
-	c.ready = false
-	c.credit = 0
-	c.minCredit = 0
-	c.sequence = 0
-	c.zstd = false
-	c.modes = false
-	c.chmods = false
-	c.reports = false
-	c.wantsChanging = false
-	c.changing = ""
-	c.isBusy = false
 }
 
 // remove removes a client whose connection has ended.
@@ -163,7 +155,7 @@ func (s *Server) remove(c *client, why string, fx *Effects) {
 	}
 }
 
-// drop stops everything that is being sent to c.
+// drop stops everything that is being sent to c, and ends its session.
 func (s *Server) drop(c *client, fx *Effects) {
 	for _, sub := range c.subs {
 		s.forgetCache(sub)
@@ -172,10 +164,7 @@ func (s *Server) drop(c *client, fx *Effects) {
 	if c.cur != nil {
 		fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: c.cur.entry})
 	}
-	c.subs = nil
-	c.cur = nil
-	c.retries = nil
-	c.inPieces = nil
+	c.session = session{}
 }
 
 // subscribe handles an ICANHAZ. RFC 35, "The ICANHAZ Command".

@@ -73,9 +73,6 @@ type Options struct {
 	// Archive makes a client accept the entries of package treeentry. It makes a server report them as failed for
 	// other clients, and send changes of the modification time.
 	Archive bool
-	// IsReceiving, if not nil, reports whether a long message of a client has made progress since the last call. A
-	// server asks before it takes that client to be silent. It must not block or call the server.
-	IsReceiving func(link uint64) bool
 	// Changing contains the sorted paths that a server holds back because they keep changing. Its driver
 	// updates them before it passes on a heartbeat.
 	Changing []string

@@ -94,21 +94,11 @@ func follow(link string, info fs.FileInfo, links *int) (string, error) {
 		isReceived := func(receipts, top string) bool {
 			return leaves(filepath.Join(dir, top), to) && hasReceipt(dir, receipts, name, target, info)
 		}
-		if isReceived(formats.Senders, topOf(name)) || isReceived(trackedReceipts, ".") {
+		if isReceived(formats.Senders, treeentry.TopOf(name)) || isReceived(trackedReceipts, ".") {
 			return "", fmt.Errorf("%s: %w", link, ErrReceivedLink)
 		}
 	}
 	return to, nil
-}
-
-// topOf returns the top directory of a name in an inbox, with the directory of its group.
-func topOf(name string) string {
-	top, rest, _ := strings.Cut(name, "/")
-	if strings.HasPrefix(top, "@") {
-		below, _, _ := strings.Cut(rest, "/")
-		return top + "/" + below
-	}
-	return top
 }
 
 // leaves reports whether a path without links is outside the directory top, or in the state that is kept there.

@@ -22,16 +22,6 @@ type ownedDir struct {
 	IsGroupWritable bool `json:"group_writable,omitempty"`
 }
 
-// topOf returns the top directory of a name, which includes the directory of its group.
-func topOf(name string) string {
-	top, rest, _ := strings.Cut(name, "/")
-	if !strings.HasPrefix(top, "@") || rest == "" {
-		return top
-	}
-	second, _, _ := strings.Cut(rest, "/")
-	return name[:len(top)+1+len(second)]
-}
-
 // sharedMark begins the sender of an adopted directory that may contain the files of others, and therefore must
 // not gain permissions.
 const sharedMark = "shared with "

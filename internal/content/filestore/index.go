@@ -105,14 +105,12 @@ func (x *index) markSeen(path string, scan uint64) *record {
 	return r
 }
 
-// notSeenSince returns the files that a scan did not find. It omits linked files unless linked is
-// true.
-func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
+// find returns the names of the files whose records match. matches is called with mu held.
+func (x *index) find(matches func(*record) bool) (paths []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for path, r := range x.records {
-		isIncluded := linked || r.at.link == ""
-		if !r.entry.Deleted && r.lastScan != scan && isIncluded {
+		if !r.entry.Deleted && matches(r) {
 			paths = append(paths, path)
 		}
 	}
@@ -120,18 +118,11 @@ func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 }
 
 // below returns the files in the given directories and their subdirectories.
-func (x *index) below(directories map[string]bool) (paths []string) {
+func (x *index) below(directories map[string]bool) []string {
 	if len(directories) == 0 {
 		return nil
 	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	for path, r := range x.records {
-		if !r.entry.Deleted && within(path, directories) {
-			paths = append(paths, path)
-		}
-	}
-	return paths
+	return x.find(func(r *record) bool { return within(r.entry.Path, directories) })
 }
 
 // within reports whether a file is in one of the directories, or below it.
@@ -142,18 +133,6 @@ func within(name string, directories map[string]bool) bool {
 		}
 	}
 	return directories["."]
-}
-
-// linked returns the linked files.
-func (x *index) linked() (paths []string) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	for path, r := range x.records {
-		if r.at.link != "" {
-			paths = append(paths, path)
-		}
-	}
-	return paths
 }
 
 // count returns the number of files.

@@ -1,7 +1,10 @@
 package filestore
 
 import (
+	"crypto/sha1"
+	"crypto/sha256"
 	"encoding/binary"
+	"io"
 	"runtime"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -72,8 +75,10 @@ var anyName = nameRules{windows: runtime.GOOS == "windows", all: true}
 // parseRecord parses a record. ok is false if b has no valid record, or one with a name
 // that no store accepts.
 func parseRecord(b []byte) (r *record, ok bool) {
-	in := input{b: b}
-	flags := in.byte()
+	if len(b) == 0 {
+		return nil, false
+	}
+	flags, in := b[0], input{Rest: b[1:]}
 	r = &record{exact: flags&isSure != 0, isClaimed: flags&isClaimed != 0}
 	if r.exact && flags&isTracked == 0 {
 		r.tracking = disk.Presumed
@@ -86,57 +91,40 @@ func parseRecord(b []byte) (r *record, ok bool) {
 	}
 	if !e.Deleted {
 		e.Size = in.varint()
-		copy(e.SHA1[:], in.take(len(e.SHA1)))
-		copy(e.SHA256[:], in.take(len(e.SHA256)))
+		copy(e.SHA1[:], in.take(sha1.Size))
+		copy(e.SHA256[:], in.take(sha256.Size))
 		r.at.link = in.string()
 		r.at.stamp = stamp{size: e.Size, mtime: in.varint(), ctime: in.varint(), inode: in.uvarint(), isLink: treeentry.IsLink(e.SHA256)}
 	}
-	return r, !in.bad && len(in.b) == 0 && anyName.check(e.Path) == nil && e.Size >= 0 && e.Size <= engine.MaxSize
+	return r, in.isDone() && anyName.check(e.Path) == nil && e.Size >= 0 && e.Size <= engine.MaxSize
 }
 
-// input reads values from a body. After the end of the body, bad is true and all values
-// are zero.
-type input struct {
-	b   []byte
-	bad bool
-}
+// input reads values from a body. After an error, all values are zero.
+type input struct{ framing.Cursor }
 
-func (in *input) take(n int) []byte {
-	if n < 0 || n > len(in.b) {
-		in.b = nil
-		in.bad = true
-		return nil
+func (in *input) isDone() bool { return in.Err == nil && len(in.Rest) == 0 }
+
+func (in *input) take(n uint64) []byte {
+	b, ok := in.Take(n)
+	if !ok {
+		in.Fail(io.ErrUnexpectedEOF)
 	}
-	p := in.b[:n]
-	in.b = in.b[n:]
-	return p
-}
-
-func (in *input) byte() byte {
-	if p := in.take(1); p != nil {
-		return p[0]
-	}
-	return 0
-}
-
-func (in *input) varint() int64 {
-	v, n := binary.Varint(in.b)
-	return v & int64(in.skip(n))
+	return b
 }
 
 func (in *input) uvarint() uint64 {
-	v, n := binary.Uvarint(in.b)
-	return v & in.skip(n)
-}
-
-// skip removes a number of n bytes. It returns a mask for the value, which is zero
-// without enough bytes.
-func (in *input) skip(n int) uint64 {
-	if n <= 0 || in.take(n) == nil {
-		in.take(-1)
-		return 0
+	v, n := binary.Uvarint(in.Rest)
+	if n <= 0 {
+		in.Fail(io.ErrUnexpectedEOF)
 	}
-	return 1<<64 - 1
+	in.take(uint64(max(n, 0)))
+	return v
 }
 
-func (in *input) string() string { return string(in.take(int(min(in.uvarint(), maxFrame)))) }
+func (in *input) varint() int64 {
+	v, _ := binary.Varint(in.Rest)
+	in.uvarint() // It has the same length.
+	return v
+}
+
+func (in *input) string() string { return string(in.take(in.uvarint())) }

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
 // The permission bits that the owner of a copy always has. A partial file has no others.
@@ -70,7 +71,7 @@ func (s *Store) probeAccess() (disk.Access, error) {
 // limitOf returns the limit for the tree that contains a name. The caller must hold names.
 func (s *Store) limitOf(name string) (disk.Limit, error) {
 	allowed, err := s.probeAccess()
-	top := s.recordOf(topOf(name))
+	top := s.recordOf(treeentry.TopOf(name))
 	limit := disk.Limit{Allowed: allowed.Mode.Perm(), IsAdopted: top.IsAdopted}
 	if top.IsGroupWritable {
 		limit.Allowed |= groupBits

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
 // ownedDirsName is the file in which a store records for whom it has created
@@ -28,7 +29,7 @@ const emptyMark = "/"
 
 // loadOwnedDirs opens the records, unless the store is a source.
 func (s *Store) loadOwnedDirs() (err error) {
-	if s.cfg.AnnouncesModes && !s.preservesModes() {
+	if s.cfg.AnnouncesModes {
 		return nil
 	}
 	_, statErr := s.files.lstat(ownedDirsName)
@@ -181,7 +182,7 @@ func (s *Store) setDirModes(terms *fileguard.Terms, dir string, modes []disk.Acc
 		case !isOwn && info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = has
 		default:
-			anyGain := disk.Limit{Allowed: fs.ModePerm, IsAdopted: s.recordOf(topOf(dir)).IsAdopted}
+			anyGain := disk.Limit{Allowed: fs.ModePerm, IsAdopted: s.recordOf(treeentry.TopOf(dir)).IsAdopted}
 			rule.Source = has
 			rule.Source.Mode &= anyGain.Of(modes[i], has).ModeFor(has.Group) | ownerDirBits
 		}

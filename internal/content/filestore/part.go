@@ -257,21 +257,10 @@ func (s *Store) dropPart(name string) error {
 	return errors.Join(s.partDir.discard(data), s.partDir.discard(notes))
 }
 
-// dropOldest removes the oldest incomplete file. The caller must hold mu.
+// dropOldest removes the oldest idle part if there are too many. The caller must hold mu.
 func (s *Store) dropOldest() {
-	if len(s.parts) <= s.cfg.Partials {
-		return
-	}
-	var oldest *part
-	for _, p := range s.parts {
-		isOlder := oldest == nil || p.order < oldest.order
-		if p.writer == nil && isOlder {
-			oldest = p
-		}
-	}
-	if oldest != nil {
-		s.log.Warn("discarded a partial file to make room for another", "file", oldest.want.Path)
-		s.dropOrWarn(oldest.want.Path)
+	if len(s.parts) > s.cfg.Partials {
+		s.makeRoom("", 1, func(*part) int64 { return 1 })
 	}
 }
 

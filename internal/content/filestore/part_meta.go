@@ -150,11 +150,10 @@ func appendSpan(b []byte, s filemq.Span) []byte {
 }
 
 func parseSpan(b []byte, size int64) (filemq.Span, bool) {
-	in := input{b: b}
+	in := input{Rest: b}
 	start, end := in.uvarint(), in.uvarint()
 	span := filemq.Span{Start: int64(start), End: int64(end)}
 	isInFile := start < end && end <= uint64(size)
 	isValid := isInFile || span == sequentialMark
-	ok := !in.bad && len(in.b) == 0 && isValid
-	return span, ok
+	return span, in.isDone() && isValid
 }

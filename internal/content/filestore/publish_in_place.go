@@ -169,7 +169,7 @@ func (s *Store) linkedNames() []string {
 	names := slices.DeleteFunc(slices.Collect(maps.Keys(s.direct)), func(name string) bool { return s.toCheck[name] != nil })
 	s.mu.Unlock()
 	if len(s.links) > 0 {
-		names = sortUnique(append(names, s.index.linked()...))
+		names = sortUnique(append(names, s.index.find(func(r *record) bool { return r.at.link != "" })...))
 	}
 	return names
 }

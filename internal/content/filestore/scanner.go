@@ -446,7 +446,8 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 	// A scan does not see files added by Link, and the journal may contain some that are no longer
 	// linked.
 	mayBeStale := l.scans == 1 || len(l.s.links) > 0
-	for _, name := range l.s.index.notSeenSince(l.scans, mayBeStale) {
+	isUnseen := func(r *record) bool { return r.lastScan != l.scans && (mayBeStale || r.at.link == "") }
+	for _, name := range l.s.index.find(isUnseen) {
 		if !within(name, blind) {
 			l.compare(name, missing, begin)
 		}

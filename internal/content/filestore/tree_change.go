@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
+	"github.com/zyremesh/go-zyre/internal/content/treeentry"
 )
 
 // asideDir contains what was moved out of the way of a mirror, in a subdirectory for each second.
@@ -39,7 +40,7 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 			names = append(names, name)
 		}
 	}
-	if top := topOf(t.Top); t.Top == top && top != "" && adopts {
+	if top := treeentry.TopOf(t.Top); t.Top == top && top != "" && adopts {
 		isShared := func(l tree.Local) bool {
 			return l.Kind == tree.Dir && accessOf(&l.Entry).GroupOnlyBits()&disk.GroupWrite != 0
 		}

@@ -138,7 +138,7 @@ func (x *examination) isHostsLink(name string, info fs.FileInfo) bool {
 		return false
 	}
 	target, _ := x.Store.files.root.Readlink(filepath.FromSlash(name)) // An empty one is not inside.
-	_, isInside := treeentry.Resolve(topOf(name), name, filepath.ToSlash(target))
+	_, isInside := treeentry.Resolve(treeentry.TopOf(name), name, filepath.ToSlash(target))
 	return !isInside
 }
 

@@ -84,27 +84,16 @@ func (l *scanner) entry(name string, info fs.FileInfo, visit func(name string, a
 // excludes reports whether a name may belong to the state of an inbox, which is neither scanned nor published.
 func (s *Store) excludes(name string) bool { return s.receivesTrees() && hidden(name) }
 
-var (
-	errNotRegular = errors.New("it is a symbolic link, a device or a pipe: only regular files and directories are published")
-	errSpecial    = errors.New("it is a device, a pipe or a socket")
-)
-
-// maxNamedSkips is how many skipped entries a scan logs, if Config.OnSkipped gets their number.
-const maxNamedSkips = 10
+var errNotRegular = errors.New("it is a symbolic link, a device or a pipe: only regular files and directories are published")
 
 // skip counts and logs an entry of a kind that is not published.
 func (l *scanner) skip(name string, kind fs.FileMode) {
-	why := errNotRegular
-	if l.s.files.hasLinks {
-		why = errSpecial
-	}
 	if kind == fs.ModeSymlink {
 		l.skipped.Links++
 	} else {
 		l.skipped.Special++
 	}
-	isSummarized := l.s.cfg.OnSkipped != nil && l.skipped.Links+l.skipped.Special > maxNamedSkips
-	if l.s.cfg.Snapshot > 0 && !isSummarized {
-		l.logProblem(name, "file skipped", why)
+	if l.s.cfg.Snapshot > 0 {
+		l.logProblem(name, "file skipped", errNotRegular)
 	}
 }

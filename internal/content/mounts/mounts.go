@@ -3,6 +3,7 @@
 package mounts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // listName is the file in a watched directory that lists the mount points below it, one relative path per
@@ -126,7 +128,8 @@ func (w *Watch) Lost(path string) string {
 	}
 	top := "/"
 	if filepath.IsAbs(path) {
-		path = resolve(path)
+		real, _ := fileguard.RealPath(path) // It also follows links to missing files.
+		path = cmp.Or(real, path)
 	} else {
 		path = w.dir + path
 		top = w.dir
@@ -141,29 +144,6 @@ func (w *Watch) Lost(path string) string {
 		}
 	}
 	return ""
-}
-
-// maxLinks is how many symbolic links Linux follows in one path.
-const maxLinks = 40
-
-// resolve is like filepath.EvalSymlinks for an absolute path, but also follows links to missing files.
-func resolve(path string) string {
-	done, todo := "/", strings.Split(path, "/")
-	for links := 0; len(todo) > 0; {
-		next := filepath.Join(done, todo[0])
-		todo = todo[1:]
-		target, err := os.Readlink(next)
-		if err != nil || links == maxLinks {
-			done = next
-			continue
-		}
-		links++
-		todo = append(strings.Split(target, "/"), todo...)
-		if filepath.IsAbs(target) {
-			done = "/"
-		}
-	}
-	return done
 }
 
 // Reused returns the names of the former mount points in the directory that now have other content.

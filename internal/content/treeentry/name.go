@@ -43,3 +43,13 @@ func Visible(name string) string {
 		return r
 	}, name)
 }
+
+// TopOf returns the top directory of a name in an inbox, which includes the directory of its group.
+func TopOf(name string) string {
+	top, rest, _ := strings.Cut(name, "/")
+	if !strings.HasPrefix(top, "@") || rest == "" {
+		return top
+	}
+	second, _, _ := strings.Cut(rest, "/")
+	return name[:len(top)+1+len(second)]
+}

@@ -150,24 +150,30 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 		}
 	}
 	job, err := NewJob(args, opt)
+	run := job.Run
 	switch {
 	case err != nil:
 		return err
 	case opt.To != "" && (opt.Stay || len(opt.Groups) > 0):
 		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
 	case opt.Mirror:
-		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			return job.RunMirror(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
-		})
-		if err == nil && opt.Check && job.Omitted() != nil {
-			return fmt.Errorf("a run would end with this error: %w", job.Omitted())
+		run = job.RunMirror
+	case opt.To != "":
+		run = job.RunTo
+		if !cmd.Flags().Changed("id-file") {
+			id, lock, err := claimID()
+			if err != nil {
+				opt.Logger.Warn("using a temporary node ID, so a transfer may resume late after a power cut", "error", err)
+			}
+			defer lock.Close() // It was not written.
+			flags.ID = id
 		}
-	case opt.To == "":
-		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
-		})
-	default:
-		err = publishTo(cmd, flags, job)
+	}
+	err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		return run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
+	})
+	if err == nil && opt.Check && job.Omitted() != nil {
+		return fmt.Errorf("a run would end with this error: %w", job.Omitted())
 	}
 	if err == nil && !opt.Stay {
 		job.warnOfGrowth()
@@ -223,19 +229,4 @@ func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
 		opt.Wait = expectWait
 	}
 	return rollout.AsksAll, nil
-}
-
-// publishTo starts a node with a stored ID, and sends the files to the peer of --to.
-func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *Job) error {
-	if !cmd.Flags().Changed("id-file") {
-		id, lock, err := claimID()
-		if err != nil {
-			job.Logger.Warn("using a temporary node ID, so a transfer may resume late after a power cut", "error", err)
-		}
-		defer lock.Close() // It was not written.
-		flags.ID = id
-	}
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		return job.RunTo(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
-	})
 }

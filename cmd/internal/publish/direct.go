@@ -3,6 +3,7 @@ package publish
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -17,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/base/backoff"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -77,9 +79,9 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 	var blocked error // why the transfer was canceled, if the network or a source caused it
 	ended := make(chan error, 1)
 	go func() {
-		var err error
-		for again := true; again; {
-			peer, again, err = d.send(ctx)
+		err := errAgain
+		for errors.Is(err, errAgain) {
+			peer, err = d.send(ctx)
 		}
 		ended <- err
 	}()
@@ -152,12 +154,20 @@ type jsonArrival struct {
 	Deleted int `json:"deleted_files,omitempty"` // by --mirror
 }
 
-// send waits for the peer and offers it the files. again is true if the peer left before receiving
-// them, because it may reconnect with a different ID.
-func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err error) {
-	peer, err = d.awaitReceiver(ctx)
+// errAgain ends an attempt that needs another one: the files have changed, or the peer has not answered. It may
+// reconnect with a different ID.
+var errAgain = errors.New("another attempt is needed")
+
+// again returns errAgain after a pause, unless ctx ends.
+func again(ctx context.Context, pause time.Duration) error {
+	return cmp.Or(clock.Sleep(ctx, pause), errAgain)
+}
+
+// send waits for the peer, and makes one attempt to deliver the files.
+func (d *direct) send(ctx context.Context) (zyre.Peer, error) {
+	peer, err := d.awaitReceiver(ctx)
 	if err != nil {
-		return peer, false, err
+		return peer, err
 	}
 	if !d.last.IsZero() && d.last != peer.ID {
 		d.log.Warn("the receiver's ID has changed", "name", peer.Name, "id", peer.ID, "before", d.last)
@@ -175,16 +185,14 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		refusal, err := d.results.ConfirmDirs(here, &peer)
 		hasDirs = refusal == "" && err == nil
 	}
-	if again, err = d.sendFiles(ctx, here, &peer, !hasDirs); again {
-		return peer, again, err
-	}
+	err = d.sendFiles(ctx, here, &peer, !hasDirs)
 	if err == nil && !hasDirs && rollout.ConfirmsDirs(&peer) {
-		again, err = d.awaitDirs(ctx, here, &peer)
+		err = d.awaitDirs(ctx, here, &peer)
 	}
-	if err == nil && !again && rollout.PartOf(&peer) == rollout.Runs {
-		again, err = d.awaitCommand(ctx, here, &peer)
+	if err == nil && rollout.PartOf(&peer) == rollout.Runs {
+		err = d.awaitCommand(ctx, here, &peer)
 	}
-	return peer, again, err
+	return peer, err
 }
 
 // retryBackoff is the delay before a receiver that has not answered is asked again. It may be starting or busy.

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,40 +44,33 @@ func (d *direct) checkFiles() (isPublished bool, err error) {
 // awaitFiles returns the files once they have been read. Unless needsAll is set, it leaves out those that keep
 // changing. restart, which may be nil, is called when one of the returned files can no longer be sent.
 func (d *direct) awaitFiles(ctx context.Context, needsAll bool, restart func()) (files []publishedFile, isAll bool, err error) {
-	for err == nil {
-		isReady := make(chan bool, 1)
-		check := func() {
+	for mayStart := false; ; {
+		d.inRun(ctx, func() {
 			d.restart = nil
 			isAll, err = d.checkFiles()
 			onlyChangingAreLeft := len(d.isChanging) > 0 && len(d.unpublished()) <= len(d.isChanging)
-			mayStart := isAll || (onlyChangingAreLeft && !needsAll)
+			mayStart = isAll || (onlyChangingAreLeft && !needsAll)
 			if mayStart {
 				files = slices.DeleteFunc(slices.Clone(d.files), func(f publishedFile) bool { return d.isChanging[f.name] })
 				d.restart = restart
 			}
-			isReady <- mayStart
+		})
+		if mayStart || err != nil {
+			return files, isAll, err
 		}
-		select {
-		case d.lines <- check:
-		case <-ctx.Done():
-			return nil, false, ctx.Err()
+		if err := clock.Sleep(ctx, publishCheckInterval); err != nil {
+			return nil, false, err
 		}
-		if <-isReady || err != nil {
-			break
-		}
-		err = clock.Sleep(ctx, publishCheckInterval)
 	}
-	return files, isAll, err
 }
 
-// sendFiles returns when the peer has all files, or has rejected one. here ends when the peer leaves. again
-// is true if another attempt is needed.
-func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs bool) (again bool, err error) {
+// sendFiles returns when the peer has all files, has rejected one, or needs another attempt. here ends when it leaves.
+func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs bool) error {
 	here, restart := context.WithCancel(here)
 	defer restart()
 	files, isAll, err := d.awaitFiles(ctx, false, restart)
 	if err != nil {
-		return false, err
+		return err
 	}
 	files, refusal := d.withoutRefused(peer, files)
 	if rollout.TakesBulk(peer) && len(files) >= minBulkFiles {
@@ -84,21 +78,18 @@ func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs 
 		files = slices.DeleteFunc(files, func(f publishedFile) bool { return isConfirmed[f.name] })
 	}
 	if len(files) > 0 && here.Err() != nil {
-		return ctx.Err() == nil, ctx.Err()
+		return again(ctx, 0)
 	}
-	again, err = d.offer(ctx, here, peer, files, withDirs)
-	if !again {
-		err = errors.Join(err, refusal)
-	}
-	if again || err != nil || isAll {
-		return again, err
+	err = d.offer(ctx, here, peer, files, withDirs)
+	if err = errors.Join(err, refusal); err != nil || isAll {
+		return err
 	}
 	_, _, err = d.awaitFiles(ctx, true, nil)
-	return err == nil, err
+	return cmp.Or(err, errAgain)
 }
 
 // offer is the part of sendFiles that offers each file separately.
-func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (again bool, err error) {
+func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) error {
 	offers, err := d.describe(ctx, files, withDirs)
 	hasVanished := errors.Is(err, fs.ErrNotExist) && d.staleOffers < maxStaleOffers
 	if hasVanished {
@@ -106,17 +97,16 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 	}
 	if hasVanished || errors.Is(err, filemq.ErrChanged) {
 		d.log.Info("a file has just changed, so the files will be offered again", "error", err)
-		err = clock.Sleep(ctx, idleCheckInterval)
-		return err == nil, err
+		return again(ctx, idleCheckInterval)
 	}
 	if err != nil {
-		return false, err
+		return err
 	}
 	for i, refused := range d.callAll(here, peer, offers) {
 		isOfAnother := !d.hasItsID(peer) // the response may come from another key that took over the ID
 		wasInterrupted := refused != nil && here.Err() != nil
 		if isOfAnother || wasInterrupted {
-			return ctx.Err() == nil, ctx.Err()
+			return again(ctx, 0)
 		}
 		if failure, ok := errors.AsType[*service.Failure](refused); ok {
 			refused = errors.New(console.Escape(failure.Text))
@@ -125,7 +115,7 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 			err = errors.Join(err, fmt.Errorf("%s rejected %s: %w", d.label(peer), console.Escape(files[i].name), refused))
 		}
 	}
-	return false, err
+	return err
 }
 
 // describe returns an offer for each file. withDirs adds the empty directories to the first one.

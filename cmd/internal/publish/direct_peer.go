@@ -126,48 +126,51 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 	return !slices.Contains(peer.Groups, rollout.OffersGroup) && d.receives()
 }
 
-// awaitDirs returns an error unless a receiver has the empty directories. again is true if it has not answered.
-func (d *direct) awaitDirs(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
+// awaitDirs returns an error unless a receiver has the empty directories.
+func (d *direct) awaitDirs(ctx, here context.Context, peer *zyre.Peer) error {
 	refusal, err := d.results.ConfirmDirs(here, peer)
 	switch {
 	case err != nil:
 		d.log.Info("the receiver has not confirmed the empty directories", "peer", d.label(peer), "error", err)
-		err := clock.Sleep(ctx, transfer.AnswerTimeout)
-		return err == nil, err
+		return again(ctx, transfer.AnswerTimeout)
 	case refusal != "":
-		return false, fmt.Errorf("%s: %s", d.label(peer), console.Escape(refusal))
+		return fmt.Errorf("%s: %s", d.label(peer), console.Escape(refusal))
 	}
-	return false, nil
+	return nil
 }
 
-// awaitCommand waits for the command of a receiver that has the files. again is true if the
+// awaitCommand waits for the command of a receiver that has the files.  The error is errAgain if the
 // receiver has not reported all results, for example because it restarted.
-func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
+func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) error {
 	name := cmp.Or(d.member(peer), peer.Name)
-	d.show(ctx, func() { printWaiting(d.out, []string{name}) })
+	d.inRun(ctx, func() { printWaiting(d.out, []string{name}) })
 	reports, err := d.results.Await(here, peer)
 	if err != nil {
 		d.log.Info("the receiver has not reported the result of its command", "peer", name, "error", err)
-		err := clock.Sleep(ctx, transfer.AnswerTimeout)
-		return err == nil, err
+		return again(ctx, transfer.AnswerTimeout)
 	}
 	for _, r := range reports {
 		r.Device = name
 		r.Peer = peer.ID.String()
 		r.Label = d.label(peer)
-		d.show(ctx, func() { d.printReport(d.out, &r) })
+		d.inRun(ctx, func() { d.printReport(d.out, &r) })
 	}
 	if reports[0].Type == rollout.Confirmed {
-		return false, nil
+		return nil
 	}
 	reports[0].More = len(reports) - 1
-	return false, fmt.Errorf("%s: %s", d.label(peer), reports[0].Why())
+	return fmt.Errorf("%s: %s", d.label(peer), reports[0].Why())
 }
 
-// show passes output to the goroutine that executes run, which prints it.
-func (d *direct) show(ctx context.Context, lines func()) {
+// inRun calls f on the goroutine of run, and waits for it, unless ctx ends first.
+func (d *direct) inRun(ctx context.Context, f func()) {
+	done := make(chan struct{})
 	select {
-	case d.lines <- lines:
+	case d.lines <- func() {
+		defer close(done)
+		f()
+	}:
+		<-done
 	case <-ctx.Done():
 	}
 }

@@ -23,20 +23,18 @@ func (e treeEntry) child(base string) treeEntry {
 
 // addDir adds the files in a directory and its subdirectories.
 func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) error {
-	if p.Stay {
-		p.added.add(dir.at, entries, func(entry fs.DirEntry) bool {
-			_, isSkipped := dir.from.skips(dir.child(entry.Name()).rel, entry.IsDir())
-			return !isSkipped
-		})
-	}
-	before := len(p.files) + len(p.modes.dirs)
+	source := dirSource{treeEntry: dir}
+	before := len(p.files) + len(p.dirs.published)
 	isSecret := p.Secrets.In(filepath.Clean(dir.at))
 	for _, entry := range entries {
+		if p.Stay {
+			source.names = append(source.names, entry.Name())
+		}
 		if err := p.addEntry(dir.child(entry.Name()), entry, isSecret); err != nil {
 			return err
 		}
 	}
-	p.modes.add(dir.at, dir.name, info, len(p.files)+len(p.modes.dirs) == before)
+	p.dirs.add(source, info, len(p.files)+len(p.dirs.published) == before)
 	return nil
 }
 
@@ -68,7 +66,7 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 		}
 		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: info.Size(), target: target, info: info, from: e.from, inDir: true})
 	}
-	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
+	if max(len(p.files), len(p.dirs.published)) > maxPublished {
 		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
 	}
 	return nil

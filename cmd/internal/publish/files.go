@@ -167,7 +167,7 @@ var errAllSkipped = errors.New("nothing to publish: every file was skipped")
 // publish adds the files to c, and reports the omitted ones to w. log may be nil.
 func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	defer p.left.report(w, log)
-	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
+	hooks.Of(c).PublishDirs(p.Groups, p.dirs.published)
 	kept := make([]publishedFile, 0, len(p.files))
 	for _, f := range p.files {
 		err := p.publishFile(c, f)

@@ -66,7 +66,7 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(dir, "a.jpg"), "old")
 	hosttest.WriteFile(t, filepath.Join(dir, "2026", "c.jpg"), "old")
 	var said strings.Builder
-	p := Job{Stay: true, added: newNames{to: &said}}
+	p := Job{Stay: true, Stderr: &said}
 	if err := p.collectFiles([]string{dir}); err != nil {
 		t.Fatal(err)
 	}
@@ -77,11 +77,11 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 		lines int
 	}{{"a.jpg", 0}, {".swap", 0}, {"b.jpg~", 0}, {"2027/d.jpg", 1}, {"e.jpg", 1}} {
 		hosttest.WriteFile(t, filepath.Join(dir, step.name), "new")
-		p.added.last = time.Time{}
-		for i := range p.added.dirs {
-			p.added.dirs[i].checked = time.Time{} // the clock of the file system may not have moved
+		p.dirs.last = time.Time{}
+		for i := range p.dirs.sources {
+			p.dirs.sources[i].checked = time.Time{} // the clock of the file system may not have moved
 		}
-		p.added.check(now, out)
+		p.checkDirs(now, out)
 		if strings.Count(said.String(), "\n") != step.lines {
 			t.Errorf("after %s: %q", step.name, &said)
 		}

@@ -64,10 +64,9 @@ type Job struct {
 	files      []publishedFile
 	size       int64 // total bytes of all published files
 	left       omissions
-	added      newNames
 	links      keptLinks
 	admitted   admissions
-	modes      dirModes
+	dirs       listedDirs
 	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
@@ -85,7 +84,7 @@ type Job struct {
 
 // NewJob collects the files and directories that args name.
 func NewJob(args []string, opt Options) (*Job, error) {
-	p := &Job{Options: opt, added: newNames{to: opt.Stderr}}
+	p := &Job{Options: opt}
 	if len(p.Groups) == 0 {
 		p.Groups = []string{""}
 	}
@@ -237,7 +236,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			state.connecting = !state.wait.IsOver() // first, so that the statistics include a receiver that has ended the wait
 			st := c.Stats()
 			isUnchanged := st == state.last && st.Behind == 0
-			if err = p.scan(node, c, &state, &st, events, out); errors.Is(err, console.ErrStop) {
+			if err = p.scan(node, &state, &st, events, out); errors.Is(err, console.ErrStop) {
 				if !state.hasSeveral { // After an outage, the receiver's progress can exceed what was sent.
 					st.SharedBytes = 0
 				}
@@ -282,7 +281,7 @@ func (p *Job) noteEvent(s *publicationState, ev *content.Event, out *transfer.Pr
 }
 
 // scan examines all peers and devices, and prints the progress. Its result is that of checkAll.
-func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st *content.Stats, events <-chan content.Event, out *transfer.Printer) error {
+func (p *Job) scan(node *zyre.Node, s *publicationState, st *content.Stats, events <-chan content.Event, out *transfer.Printer) error {
 	if err := p.checkRules(node, s); err != nil {
 		return err
 	}
@@ -292,8 +291,7 @@ func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st 
 		return err
 	}
 	p.warnWhileStaying(node, s, out)
-	p.added.check(time.Now(), out)
-	p.modes.check(time.Now(), c, p.Groups, &p.sources)
+	p.checkDirs(time.Now(), out)
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {
 			return err

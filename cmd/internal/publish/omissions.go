@@ -83,38 +83,27 @@ func (l *omissions) add(why reason, path string, err error) {
 
 // addError adds a path that has failed with err.
 func (l *omissions) addError(path string, err error) {
-	if errors.Is(err, errOutside) {
+	switch {
+	case errors.Is(err, errOutside):
 		l.add(outsideLink, path, nil)
-		return
-	}
-	if errors.Is(err, fileguard.ErrReceivedLink) {
+	case errors.Is(err, fileguard.ErrReceivedLink):
 		l.add(receivedLink, path, nil)
-		return
-	}
-	if errors.Is(err, errLeftOut) {
+	case errors.Is(err, errLeftOut):
 		l.add(leftOutTarget, path, nil)
-		return
-	}
-	if errors.Is(err, errSecret) {
+	case errors.Is(err, errSecret):
 		l.add(secretInDir, path, nil)
-		return
-	}
-	if errors.Is(err, engine.ErrName) {
+	case errors.Is(err, engine.ErrName):
 		l.add(badName, path, err)
-		return
-	}
-	if errors.Is(err, access.ErrDenied) {
+	case errors.Is(err, access.ErrDenied):
 		l.add(denied, path, err)
-		return
-	}
-	if errors.Is(err, fs.ErrNotExist) {
+	case errors.Is(err, fs.ErrNotExist):
 		l.add(vanished, path, nil)
-		return
+	default:
+		if cause, ok := errors.AsType[*fs.PathError](err); ok {
+			err = cause.Err // the path is printed anyway
+		}
+		l.add(unreadable, path, err)
 	}
-	if cause, ok := errors.AsType[*fs.PathError](err); ok {
-		err = cause.Err // the path is printed anyway
-	}
-	l.add(unreadable, path, err)
 }
 
 func (l *omissions) count() (sum int) {

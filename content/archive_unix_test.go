@@ -109,13 +109,13 @@ func TestAFileIsNotExecutableInATreeThatAppearsDuringItsCommit(t *testing.T) {
 	ann, eve := m.attach(m.node("ann"), archiving("")), m.attach(m.node("eve"), archiving(""))
 	committing, noteCommit := context.WithCancel(t.Context())
 	created, noteCreation := context.WithCancel(t.Context())
-	hooks.Of(nas.Content).Inbox.SetGate(func(_ context.Context, a *hooks.Arrival) error {
+	hooks.Of(nas.Content).Inbox.SetGate(hooks.Gate{Admit: func(_ context.Context, a *hooks.Arrival) error {
 		if a.IsCommit && a.PeerName == "eve" {
 			noteCommit()
 			<-created.Done()
 		}
 		return nil
-	}, func(hooks.File) (bool, bool) { return false, false })
+	}, Outcome: func(hooks.File) (bool, bool) { return false, false }})
 
 	hook := file(t, "#!/bin/sh")
 	hosttest.Chmod(t, hook, 0o700)

@@ -129,15 +129,6 @@ func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 	return err == nil && b.senders.Get(name).Covers(digest)
 }
 
-// lastCheck is like check, but runs immediately before the change. It checks permissions last, because
-// they may change while the existing file is being hashed. isFree is that of fileguard.Guard.
-func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256, isFree bool) (present filemq.SHA256, err error) {
-	if !isFree {
-		present, err = b.check(ctx, name, next, b.replacedDigest)
-	}
-	return present, cmp.Or(b.rights.check(name), err)
-}
-
 // alwaysReadBelow is the size, in bytes, below which reading a file is cheap enough not to rely on its times.
 const alwaysReadBelow = 32 << 20
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -99,13 +98,10 @@ func (c *Content) shutDown(ctx context.Context) error {
 	<-c.done
 	c.mu.Lock()
 	joined := c.joined
-	servers := []*filemq.Server{c.server, c.groups}
 	c.mu.Unlock()
 	var err error
-	for _, s := range servers {
-		if s != nil {
-			err = errors.Join(err, s.Close(ctx))
-		}
+	for _, s := range c.servers() {
+		err = errors.Join(err, s.Close(ctx))
 	}
 	// Leave the groups last: peers close the connection of a server that leaves, and drop
 	// what they have not read.

@@ -105,7 +105,10 @@ func TestAnInstalledFileIsNotFetchedEarly(t *testing.T) {
 	hooks.Of(&gated).HasGate = true
 	alice, bob := m.attach(m.node("alice"), content.Options{}), m.attach(m.node("bob"), gated)
 	inbox := hooks.Of(bob.Content).Inbox
-	inbox.SetGate(func(context.Context, *hooks.Arrival) error { return nil }, func(hooks.File) (bool, bool) { return true, false })
+	inbox.SetGate(hooks.Gate{
+		Admit:   func(context.Context, *hooks.Arrival) error { return nil },
+		Outcome: func(hooks.File) (bool, bool) { return true, false },
+	})
 	alice.must(alice.Publish(path, "film"))
 	installed := hooks.File{Name: "film", SHA256: bob.until(content.Delivered, "film").File.SHA256.String()}
 	alice.close()

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -15,36 +16,18 @@ import (
 
 // gate holds the hooks.Gate of an inbox, which can only be set after Attach.
 type gate struct {
-	once  sync.Once
-	isSet chan struct{}
+	hooks.Gate // set before isSet is closed
+	isSet      chan struct{}
 	// deletions maps each name whose deletion is pending to a channel that is closed afterwards.
 	deletions sync.Map
-
-	// These are set before isSet is closed.
-	admit   hooks.Gate
-	lock    hooks.Lock // may be nil
-	outcome func(hooks.File) (isInstalled, hasFailed bool)
-	claimOf func(context.Context, *hooks.Arrival) (hooks.Claim, error) // may be nil
-}
-
-func (g *gate) isReady() bool {
-	select {
-	case <-g.isSet:
-		return true
-	default:
-		return false
-	}
 }
 
 // hasCommand reports whether the receiver runs an install command, or has its files confirmed.
-func (g *gate) hasCommand() bool { return g.isReady() && g.lock != nil }
+func (g *gate) hasCommand() bool { return clock.IsClosed(g.isSet) && g.Lock != nil }
 
-func (g *gate) set(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasFailed bool)) {
-	g.once.Do(func() {
-		g.admit = admit
-		g.outcome = outcome
-		close(g.isSet)
-	})
+func (v inboxView) SetGate(g hooks.Gate) {
+	v.c.gate.Gate = g
+	close(v.c.gate.isSet)
 }
 
 // admit asks the gate before a transfer, so that a rejected version cannot supersede a download. If the
@@ -83,7 +66,7 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	arrival := b.rights.arrival(hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit})
 	arrival.File.Group, arrival.File.Name = splitPath(name)
 	policy := c.guard.Policy()
-	if err := c.gate.admit(ctx, arrival); err != nil {
+	if err := c.gate.Admit(ctx, arrival); err != nil {
 		if errors.Is(err, access.ErrDenied) {
 			b.rights.noteRefusal(policy)
 		}
@@ -103,7 +86,7 @@ func (r *rights) arrival(a hooks.Arrival) *hooks.Arrival {
 }
 
 func (c *Content) awaitGate(ctx context.Context) error {
-	if c.gate.isReady() {
+	if clock.IsClosed(c.gate.isSet) {
 		return nil
 	}
 	select {
@@ -148,7 +131,7 @@ func (b *inbox) isInstalled(ctx context.Context, r fileguard.Receipt) bool {
 	if !b.isGated() || c.awaitGate(ctx) != nil {
 		return false
 	}
-	isInstalled, _ := c.gate.outcome(receiptOf(r).File)
+	isInstalled, _ := c.gate.Outcome(receiptOf(r).File)
 	return isInstalled
 }
 

@@ -47,7 +47,7 @@ func (b *inbox) discardFailed(ctx context.Context, next *filemq.Entry, cause err
 	if !isShort || !isOtherVersion || !b.isGated() || b.askGate(ctx, next.Path, next.SHA256, false) != nil {
 		return false
 	}
-	_, hasFailed := b.rights.c.gate.outcome(receiptOf(r).File)
+	_, hasFailed := b.rights.c.gate.Outcome(receiptOf(r).File)
 	info, err := b.senders.Lstat(next.Path)
 	if !hasFailed || err != nil || info.Size() < int64(shortage) {
 		return false

@@ -47,7 +47,7 @@ func TestOnlyAFailedFileMakesRoomForAnotherVersion(t *testing.T) {
 				}
 				return nil
 			}
-			hooks.Of(bob.Content).Inbox.SetGate(admit, func(hooks.File) (bool, bool) { return test.hasSucceeded, !test.hasSucceeded })
+			hooks.Of(bob.Content).Inbox.SetGate(hooks.Gate{Admit: admit, Outcome: func(hooks.File) (bool, bool) { return test.hasSucceeded, !test.hasSucceeded }})
 			check.NoError(t, alice.Publish(file(t, first), "fw"))
 			bob.until(content.Delivered, "fw")
 			if test.isModified {

@@ -8,8 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-func (v inboxView) SetLock(lock hooks.Lock) { v.c.gate.lock = lock }
-
 // lockDeletion is like lockPath. The owner's change counts as a pending deletion until unlock is called.
 func (b *inbox) lockDeletion(ctx context.Context, name string) (unlock func(), err error) {
 	deletions, done := &b.rights.c.gate.deletions, make(chan struct{})
@@ -38,18 +36,18 @@ func (b *inbox) pendingDeletion(name string) <-chan struct{} {
 	return done
 }
 
-// lockPath acquires the hooks.Lock of a name, if the inbox has one. next is zero for a deletion, or if it is unknown.
+// lockPath acquires the hooks.Gate.Lock of a name, if the inbox has one. next is zero for a deletion, or if it is unknown.
 func (b *inbox) lockPath(ctx context.Context, name string, next filemq.SHA256) (unlock func(isStored bool), hasWaited bool, err error) {
 	c := b.rights.c
 	if b.isGated() {
 		err = c.awaitGate(ctx)
 	}
-	if err != nil || c.gate.lock == nil {
+	if err != nil || c.gate.Lock == nil {
 		return func(bool) {}, false, err
 	}
 	f := hooks.File{SHA256: next.String()}
 	f.Group, f.Name = splitPath(name)
-	return c.gate.lock(ctx, f)
+	return c.gate.Lock(ctx, f)
 }
 
 // create is like createNow, but tries again once a command that is using the file has ended. That command may

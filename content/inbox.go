@@ -50,7 +50,7 @@ func (b *inbox) name(path string) (string, error) {
 // localName strips the group directory from a full store name.
 func (b *inbox) localName(name string) (path string, ok bool) {
 	if b.groupDir == "" {
-		return name, isPublicName(name)
+		return name, !isGroupName(name)
 	}
 	return strings.CutPrefix(name, b.groupDir)
 }
@@ -262,15 +262,16 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	}
 	terms := b.terms(is.Path)
 	terms.Permit = p.permission(&is)
-	got, err := terms.Commit(ctx, p.Partial, is, b.receiptFor(is.Path), func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := terms.Commit(ctx, p.Partial, is, b.receiptFor(is.Path), func(next filemq.SHA256, isFree bool) (present filemq.SHA256, err error) {
 		if err := b.senders.CheckSideFile(ctx, is.Path, next); err != nil {
 			return filemq.SHA256{}, err
 		}
 		if isFree {
 			b.rights.c.adoptions.noteArrival(is.Path)
+		} else {
+			present, err = b.check(ctx, is.Path, next, b.replacedDigest)
 		}
-		present, err := b.lastCheck(ctx, is.Path, next, isFree)
-		if err = cmp.Or(terms.Permit(), err); err != nil {
+		if err = cmp.Or(terms.Permit(), err); err != nil { // The rules may have changed while the file was being hashed.
 			return present, err
 		}
 		err = b.askGate(ctx, is.Path, next, true)

@@ -250,24 +250,18 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 	return a.entry, a.resumedBytes, a.err
 }
 
-// leaveGroups cancels the downloads for groups that are not in joined.
-func (c *incomingFiles) leaveGroups(joined []string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, a := range c.files {
-		if groupDir := strings.TrimSuffix(a.in.groupDir, "/"); isGroupName(groupDir) && !slices.Contains(joined, groupDir) {
+// stopUnwanted stops the downloads for groups that are not in joined, those whose senders have lost the permission,
+// and the superseded ones whose publishers have since left.
+func (c *incomingFiles) stopUnwanted(joined []string) {
+	for _, a := range c.all() {
+		groupDir := strings.TrimSuffix(a.in.groupDir, "/")
+		switch refusal := a.in.rights.check(a.name); {
+		case isGroupName(groupDir) && !slices.Contains(joined, groupDir):
 			a.stop(errNotWanted)
-		}
-	}
-}
-
-// stopRefused stops the downloads whose senders have lost the publish permission.
-func (c *incomingFiles) stopRefused() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, a := range c.files {
-		if err := a.in.rights.check(a.name); err != nil {
-			a.stop(err)
+		case refusal != nil:
+			a.stop(refusal)
+		case a.isSuperseded.Load() && a.isAbandoned():
+			a.stop(errNotWanted)
 		}
 	}
 }

@@ -79,36 +79,7 @@ func (l *dirList) emptyEntries() (entries []filemq.Entry) {
 	return entries
 }
 
-// sourceWithDirs adds the published directories to a source. Only one goroutine may call Snapshot and
-// Changes.
-type sourceWithDirs struct {
-	filemq.Source
-	dirs *publishedDirs
-	list *dirList // as of the last Snapshot
-
-	parents map[string]string // for each directory, the modes that its files were last announced with, without their own
-	limited map[string]bool   // the files that the last Snapshot has announced with fewer permissions
-}
-
-// Snapshot implements filemq.Source. The empty directories come first, because a receiver may exit
-// after the last file.
-func (s *sourceWithDirs) Snapshot(ctx context.Context) (filemq.State, error) {
-	st, err := s.Source.Snapshot(ctx)
-	s.list = s.dirs.get()
-	s.limitOutdated(ctx, st.Entries)
-	s.addParents(st.Entries)
-	st.Entries = append(s.list.emptyEntries(), st.Entries...)
-	return st, err
-}
-
-// Changes implements filemq.Source.
-func (s *sourceWithDirs) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
-	st, err := s.Source.Changes(ctx, after)
-	s.addParents(st.Entries)
-	return st, err
-}
-
-func (s *sourceWithDirs) addParents(entries []filemq.Entry) {
+func (s *servedSource) addParents(entries []filemq.Entry) {
 	for i := range entries {
 		e := &entries[i]
 		e.Modes = s.list.withParents(e.Path, s.dirs.ownModes(e))
@@ -120,7 +91,7 @@ func (s *sourceWithDirs) addParents(entries []filemq.Entry) {
 
 // limitOutdated restricts the files that have changed together with the modes of their directories. The outbox notices
 // such a change later, and until then, an old secret would be announced as part of an open directory.
-func (s *sourceWithDirs) limitOutdated(ctx context.Context, entries []filemq.Entry) {
+func (s *servedSource) limitOutdated(ctx context.Context, entries []filemq.Entry) {
 	hasChanged := map[string]bool{}
 	for dir, before := range s.parents {
 		const anyMode = "0"
@@ -145,7 +116,7 @@ func (s *sourceWithDirs) limitOutdated(ctx context.Context, entries []filemq.Ent
 }
 
 // presentMode returns the permissions that a published version has now, or none if it has been replaced or removed.
-func (s *sourceWithDirs) presentMode(ctx context.Context, name string) fs.FileMode {
+func (s *servedSource) presentMode(ctx context.Context, name string) fs.FileMode {
 	f, err := s.Open(ctx, name)
 	if err != nil {
 		return 0

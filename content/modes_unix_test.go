@@ -28,7 +28,7 @@ func TestAnOutdatedFileIsNotAnnouncedAsPartOfAnOpenDirectory(t *testing.T) {
 	defer store.Close()
 	check.NoError(t, store.Settle(t.Context()))
 	var c Content
-	source := &sourceWithDirs{Source: store, dirs: &c.dirs, parents: map[string]string{}}
+	source := &servedSource{store: store, dirs: &c.dirs, parents: map[string]string{}}
 	announce := func(mode os.FileMode) string {
 		hosttest.Chmod(t, dir+"/d", mode)
 		c.publishDirs([]string{""}, []hooks.Dir{{Name: "d", Info: check.Must(os.Stat(dir + "/d"))}})

@@ -1,8 +1,10 @@
 package content
 
 import (
+	"cmp"
 	"fmt"
 	"net"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,9 +56,6 @@ func groupDirOf(group string) (string, error) {
 
 // isGroupName reports whether a name in a store is that of a file for a group.
 func isGroupName(name string) bool { return strings.HasPrefix(name, "@") }
-
-// isPublicName reports whether a name in a store is that of a public file.
-func isPublicName(name string) bool { return !isGroupName(name) }
 
 // storeName returns the name of a file in a store.
 func storeName(group, name string) (string, error) {
@@ -120,19 +119,9 @@ func isOnThisHost(p *zyre.Peer, own []string) bool {
 	})
 }
 
-// groupOf returns the group that a directory belongs to.
+// groupOf undoes groupDirOf. A name that this cannot have returned stands for itself.
 func groupOf(groupDir string) string {
-	var b []byte
-	for s := strings.TrimPrefix(groupDir, "@"); s != ""; {
-		if s[0] == '%' && len(s) > 2 {
-			if c, err := strconv.ParseUint(s[1:3], 16, 8); err == nil {
-				b = append(b, byte(c))
-				s = s[3:]
-				continue
-			}
-		}
-		b = append(b, s[0])
-		s = s[1:]
-	}
-	return string(b)
+	escaped := strings.TrimPrefix(groupDir, "@")
+	group, _ := url.PathUnescape(escaped)
+	return cmp.Or(group, escaped)
 }

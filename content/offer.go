@@ -127,7 +127,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	if err := f.Close(); err != nil {
 		return nil, err
 	}
-	if err := c.serve(); err != nil {
+	if err := c.serve(false); err != nil {
 		return nil, err
 	}
 	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, c.dirs.ownModes(&is))), dirs, nil}

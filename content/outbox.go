@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -106,37 +107,46 @@ func (o *outbox) close(log *slog.Logger) error {
 	return err
 }
 
-// filteredSource exposes only those files of a source for which wanted returns true.
-type filteredSource struct {
-	filemq.Source
-	wanted  func(name string) bool
-	applied atomic.Uint64 // the revision that the server has reached
+// servedSource is what one server publishes: either the public files of the outbox or those for groups, with
+// their directories. Only one goroutine may call Snapshot and Changes.
+type servedSource struct {
+	store       filemq.Source
+	isForGroups bool
+	applied     atomic.Uint64 // the revision that the server has reached
+
+	dirs    *publishedDirs
+	list    *dirList          // as of the last Snapshot
+	parents map[string]string // for each directory, the modes that its files were last announced with, without their own
+	limited map[string]bool   // the files that the last Snapshot has announced with fewer permissions
 }
 
-// pick removes the unwanted entries from st.
-func (s *filteredSource) pick(st *filemq.State) {
-	kept := st.Entries[:0]
-	for _, e := range st.Entries {
-		if s.wanted(e.Path) {
-			kept = append(kept, e)
-		}
-	}
-	st.Entries = kept
+func (s *servedSource) serves(name string) bool { return isGroupName(name) == s.isForGroups }
+
+// pick removes the entries of the other server.
+func (s *servedSource) pick(entries []filemq.Entry) []filemq.Entry {
+	return slices.DeleteFunc(entries, func(e filemq.Entry) bool { return !s.serves(e.Path) })
 }
 
-// Snapshot implements filemq.Source.
-func (s *filteredSource) Snapshot(ctx context.Context) (filemq.State, error) {
-	st, err := s.Source.Snapshot(ctx)
-	s.pick(&st)
+// Snapshot implements filemq.Source. The empty directories come first, because a receiver may exit
+// after the last file.
+func (s *servedSource) Snapshot(ctx context.Context) (filemq.State, error) {
+	st, err := s.store.Snapshot(ctx)
+	files := s.pick(st.Entries)
+	s.list = s.dirs.get()
+	s.limitOutdated(ctx, files)
+	s.addParents(files)
+	st.Entries = append(s.pick(s.list.emptyEntries()), files...)
 	return st, err
 }
 
 // Changes implements filemq.Source.
-func (s *filteredSource) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
+func (s *servedSource) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
 	for {
 		s.applied.Store(uint64(after))
-		st, err := s.Source.Changes(ctx, after)
-		if s.pick(&st); err != nil || len(st.Entries) > 0 {
+		st, err := s.store.Changes(ctx, after)
+		st.Entries = s.pick(st.Entries)
+		if err != nil || len(st.Entries) > 0 {
+			s.addParents(st.Entries)
 			return st, err
 		}
 		after = st.Revision
@@ -144,9 +154,9 @@ func (s *filteredSource) Changes(ctx context.Context, after filemq.Revision) (fi
 }
 
 // Open implements filemq.Source.
-func (s *filteredSource) Open(ctx context.Context, name string) (filemq.Content, error) {
-	if !s.wanted(name) {
+func (s *servedSource) Open(ctx context.Context, name string) (filemq.Content, error) {
+	if !s.serves(name) {
 		return nil, fmt.Errorf("content: %q: %w", name, fs.ErrNotExist)
 	}
-	return s.Source.Open(ctx, name)
+	return s.store.Open(ctx, name)
 }

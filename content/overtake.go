@@ -140,15 +140,6 @@ func (a *incomingFile) isAbandoned() bool {
 	return a.waiting == 0 && hasLeft
 }
 
-// stopSuperseded stops the superseded downloads whose publishers have since left.
-func (c *incomingFiles) stopSuperseded() {
-	for _, a := range c.all() {
-		if a.isSuperseded.Load() && a.isAbandoned() {
-			a.stop(errNotWanted)
-		}
-	}
-}
-
 // get returns the incoming file of a name, or nil.
 func (c *incomingFiles) get(name string) *incomingFile {
 	c.mu.Lock()

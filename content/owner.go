@@ -32,13 +32,13 @@ func (r *rights) identify(ctx context.Context) error {
 	if r.claimed.Load() != nil || !hooks.Of(&c.opt).HasGate {
 		return nil
 	}
-	if err := c.awaitGate(ctx); err != nil || c.gate.claimOf == nil {
+	if err := c.awaitGate(ctx); err != nil || c.gate.Claim == nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-	claim, err := c.gate.claimOf(ctx, r.arrival(hooks.Arrival{}))
+	claim, err := c.gate.Claim(ctx, r.arrival(hooks.Arrival{}))
 	if err == nil {
 		r.claimed.Store(&claim)
 	}

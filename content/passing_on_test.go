@@ -80,12 +80,12 @@ func TestAReceiverPassesOnOnlyAnnouncedFiles(t *testing.T) {
 			gw := m.member(r.Config("gw"), gated)
 			other := m.start(r.Config("s1"))
 			var isServedEarly atomic.Bool
-			hooks.Of(gw.Content).Inbox.SetGate(func(context.Context, *hooks.Arrival) error {
+			hooks.Of(gw.Content).Inbox.SetGate(hooks.Gate{Admit: func(context.Context, *hooks.Arrival) error {
 				if gw.passesOn(other, "plan", tt.text) {
 					isServedEarly.Store(true)
 				}
 				return nil
-			}, func(hooks.File) (isInstalled, hasFailed bool) { return false, false })
+			}, Outcome: func(hooks.File) (isInstalled, hasFailed bool) { return false, false }})
 			gw.awaitPeer(owner.node)
 			owner.must(owner.Publish(file(t, tt.text), "plan"))
 			ctx, cancel := context.WithCancel(t.Context())

@@ -49,7 +49,7 @@ func (c *Content) link(group, path, name string, isCopy bool) error {
 		return err
 	}
 	c.results.with(func(t *verdict.Table) { t.Promise(nameOf(full)) })
-	return c.serveFor(group)
+	return c.serve(group != "")
 }
 
 // unpublish implements hooks.Content.Unpublish.
@@ -78,14 +78,6 @@ func (c *Content) ownName(group, name string) (string, error) {
 		}
 	}
 	return full, c.checkOwn(name)
-}
-
-// serveFor starts the server for group files or public files, unless it is running.
-func (c *Content) serveFor(group string) error {
-	if group == "" {
-		return c.serve()
-	}
-	return c.serveGroups()
 }
 
 // PublishReader reads r until EOF, stores the data in the outbox, and publishes it to all peers. Without
@@ -126,7 +118,7 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 		return err
 	}
 	out.Unlink(full) // otherwise, Retract would only end an earlier Publish of that name
-	return c.serveFor(group)
+	return c.serve(group != "")
 }
 
 // Retract withdraws a file that was published to all peers. Peers remove their copies unless they
@@ -160,5 +152,5 @@ func (c *Content) RetractFrom(group, name string) error {
 	if err := out.MarkDeleted(full, now); err != nil {
 		return err
 	}
-	return c.serveFor(group)
+	return c.serve(group != "")
 }

@@ -80,9 +80,7 @@ func (c *Content) syncPublishers(connected []zyre.Peer) {
 		}
 	}
 	c.senders.setPresent(present)
-	c.incoming.leaveGroups(mine)
-	c.incoming.stopRefused()
-	c.incoming.stopSuperseded()
+	c.incoming.stopUnwanted(mine)
 	c.dropStaleSubscriptions()
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
 		s := c.publishers[id]

@@ -58,17 +58,12 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 
 // resume implements hooks.Content.Resume.
 func (c *Content) resume(peers ...zyre.ID) {
-	c.mu.Lock()
-	servers := []*filemq.Server{c.server, c.groups}
-	c.mu.Unlock()
 	var clients []string
 	for _, peer := range peers {
 		clients = append(clients, peer.String())
 	}
-	for _, server := range servers {
-		if server != nil {
-			hooks.Of(server).Resume(clients)
-		}
+	for _, server := range c.servers() {
+		hooks.Of(server).Resume(clients)
 	}
 }
 
@@ -114,14 +109,6 @@ func receiptOf(stored fileguard.Receipt) hooks.Receipt {
 }
 
 func (v inboxView) Dir() string { return v.c.opt.Inbox }
-
-func (v inboxView) SetGate(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasFailed bool)) {
-	v.c.gate.set(admit, outcome)
-}
-
-func (v inboxView) SetClaims(claimOf func(context.Context, *hooks.Arrival) (hooks.Claim, error)) {
-	v.c.gate.claimOf = claimOf
-}
 
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
 	p, connected := v.c.node.Peer(from)

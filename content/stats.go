@@ -1,7 +1,5 @@
 package content
 
-import "github.com/zyremesh/go-zyre/filemq"
-
 // Stats contains statistics about the files that a node publishes.
 type Stats struct {
 	Files   int // published files
@@ -22,14 +20,8 @@ type Stats struct {
 // Stats returns the current counters. A receiver that is no longer counted in [Stats.Behind]
 // might still be writing a small file: see [Content.Flush].
 func (c *Content) Stats() Stats {
-	c.mu.Lock()
-	servers := []*filemq.Server{c.server, c.groups}
-	c.mu.Unlock()
 	var st Stats
-	for _, s := range servers {
-		if s == nil {
-			continue
-		}
+	for _, s := range c.servers() {
 		is := s.Stats()
 		st.Files += is.Files
 		st.Clients += is.Clients

@@ -70,7 +70,7 @@ func fetchesAll(p *zyre.Peer) bool {
 func (c *Content) isServed(revision uint64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.unannounced == 0 && !slices.ContainsFunc(c.sources, func(s *filteredSource) bool { return s.applied.Load() < revision })
+	return c.unannounced == 0 && !slices.ContainsFunc(c.sources, func(s *servedSource) bool { return s.applied.Load() < revision })
 }
 
 // changing implements hooks.Content.Changing.

@@ -140,15 +140,23 @@ type FileServer struct {
 	Resume func(clients []string)
 }
 
-// A Gate returns nil if a file may be received. It is called before the transfer if the digest is
-// known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
-// final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
-// when the policy changes. A digest of zeros means that the file would give way to the other kind.
-type Gate func(context.Context, *Arrival) error
-
-// A Lock waits until the path of a file may be changed, and keeps commands from starting for it until unlock
-// is called. The digest of f is that of the next version, or zeros. hasWaited means that a command was running.
-type Lock func(ctx context.Context, f File) (unlock func(isStored bool), hasWaited bool, err error)
+// A Gate lets a receiver decide which files its inbox stores, and when.
+type Gate struct {
+	// Admit returns nil if a file may be received. It is called before the transfer if the digest is
+	// known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
+	// final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
+	// when the policy changes. A digest of zeros means that the file would give way to the other kind.
+	Admit func(context.Context, *Arrival) error
+	// Outcome returns what has become of a delivered file. An installed one is not downloaded again once it is
+	// removed. A failed one may be deleted to make room.
+	Outcome func(File) (isInstalled, hasFailed bool)
+	// Claim, if not nil, asks the peer of an Arrival for its claim. It must return one that it knows even if ctx is done.
+	Claim func(context.Context, *Arrival) (Claim, error)
+	// Lock is nil without an install command, which also lets senders replace each other's files. It waits until the
+	// path of a file may be changed, and keeps commands from starting for it until unlock is called. The digest of f
+	// is that of the next version, or zeros. hasWaited means that a command was running.
+	Lock func(ctx context.Context, f File) (unlock func(isStored bool), hasWaited bool, err error)
+}
 
 // Arrival describes a file that a peer is sending.
 type Arrival struct {
@@ -170,11 +178,7 @@ type Claim struct {
 }
 
 // File identifies one version of a published file.
-type File struct {
-	Group  string // empty if the file is for all peers
-	Name   string
-	SHA256 string // in hex
-}
+type File = verdict.File
 
 // Receipt records a file that was delivered to an inbox. It may have been modified or removed since.
 type Receipt struct {
@@ -198,15 +202,8 @@ type Inbox interface {
 	CheckLatest(f File) error
 	// Dir returns the directory of the inbox.
 	Dir() string
-	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
-	// An installed file is not downloaded again once it is removed. A failed one may be deleted to make room.
-	SetGate(admit Gate, outcome func(File) (isInstalled, hasFailed bool))
-	// SetLock sets the Lock that the inbox holds while it replaces or deletes a file. Call it before SetGate, and
-	// only for an install command, which also lets senders replace each other's files.
-	SetLock(Lock)
-	// SetClaims sets the function that asks the peer of an Arrival for its Claim. Call it before SetGate. It must
-	// return a claim that it knows even if ctx is done.
-	SetClaims(func(context.Context, *Arrival) (Claim, error))
+	// SetGate sets the Gate that ContentOptions.HasGate announces. Call it at most once.
+	SetGate(Gate)
 	// Receipt returns the receipt for the path of f, which may be for another version, or empty. Its
 	// sender is the last one for which the file has counted as delivered.
 	Receipt(f File) Receipt

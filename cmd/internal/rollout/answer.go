@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -80,12 +79,12 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 	asked := make([]engine.Asked, len(req.Files))
 	for i, file := range req.Files {
 		asked[i].File = file
-		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
+		if err := r.inbox.Expects(call.Caller, call.CallerKey, file); err != nil {
 			asked[i].Declined = console.WithoutPackages(err.Error())
 			if req.Expected {
 				r.refuse(call, file, asked[i].Declined)
 			}
-		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {
+		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, file) {
 			asked[i].Offer = req.Offers[i]
 		}
 	}
@@ -104,12 +103,12 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 // inspect looks for a file on the disk.
 func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) (found engine.Finding) {
 	var err error
-	found.Intact, err = r.inbox.Has(ctx, from, hooks.File(file))
+	found.Intact, err = r.inbox.Has(ctx, from, file)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrUnknownPeer) { // otherwise, the publisher has left
 		found.Problem = console.WithoutPackages(err.Error()) + Advice(err)
 	}
 	if !found.Intact && r.command != nil {
-		_, err := r.finder.Lstat(r.inbox.Path(hooks.File(file)))
+		_, err := r.finder.Lstat(r.inbox.Path(file))
 		found.Missing = errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	}
 	return found
@@ -117,7 +116,7 @@ func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) 
 
 // relativePath returns the path of a file below the inbox, with the separators of this system.
 func (r *Receiver) relativePath(file engine.File) string {
-	return filepath.FromSlash(r.inbox.Path(hooks.File(file)))
+	return filepath.FromSlash(r.inbox.Path(file))
 }
 
 func (r *Receiver) takeUpdates(q *engine.Query) (updates []engine.Update, isComplete bool) {

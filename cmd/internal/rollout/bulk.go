@@ -90,7 +90,7 @@ func (o One) Send(ctx context.Context, p *zyre.Peer) (isConfirmed map[string]boo
 	for _, f := range all {
 		// Any version from this run will do, as it does for an offer.
 		o.table(func(t *verdict.Table) {
-			isConfirmed[f.Name] = t.HasStored(verdict.Identity(peer), verdict.Name{Name: f.Name})
+			isConfirmed[f.Name] = t.HasStored(peer, verdict.Name{Name: f.Name})
 		})
 		if state, _ := o.stateOf(peer, f); state == verdict.Listed {
 			listed = append(listed, f)

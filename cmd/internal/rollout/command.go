@@ -100,7 +100,7 @@ func (r *Receiver) start(job *engine.Job) (attempt int, err error) {
 }
 
 func receiptOf(job *engine.Job) hooks.Receipt {
-	return hooks.Receipt{File: hooks.File(job.File), Key: job.Sender.Key, Peer: job.Sender.Name}
+	return hooks.Receipt{File: job.File, Key: job.Sender.Key, Peer: job.Sender.Name}
 }
 
 func (r *Receiver) warnUnusable(job *engine.Job, reason error) {
@@ -111,12 +111,12 @@ func (r *Receiver) warnUnusable(job *engine.Job, reason error) {
 // because the command cannot start or the receiver is shutting down.
 func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcome, ok bool) {
 	file, err := r.openVerified(job.File)
-	if isInstalled, _ := r.outcome(hooks.File(job.File)); isInstalled && errors.Is(err, errFileRemoved) {
+	if isInstalled, _ := r.outcome(job.File); isInstalled && errors.Is(err, errFileRemoved) {
 		// An interrupted attempt has deleted the image. Reads must fail, so that this one cannot install an empty file.
 		file, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	}
 	if err != nil {
-		if r.inbox.CheckLatest(hooks.File(job.File)) == nil { // otherwise, the next version is about to replace the job
+		if r.inbox.CheckLatest(job.File) == nil { // otherwise, the next version is about to replace the job
 			r.warnUnusable(job, err)
 		}
 		r.apply(func() { r.engine.Unusable(job, err.Error()) })
@@ -156,7 +156,7 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 
 // openVerified opens a file of the inbox if it still has the content that was delivered.
 func (r *Receiver) openVerified(f engine.File) (*os.File, error) {
-	name := r.inbox.Path(hooks.File(f))
+	name := r.inbox.Path(f)
 	info, err := r.finder.Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -23,7 +23,7 @@ func (r *Receiver) refuse(call *service.Request, f engine.File, reason string) {
 	if !isValid || !hooks.Guard(r.node).Allows(call.CallerKey, access.Publish, f.Name) {
 		return
 	}
-	switch err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(f)); {
+	switch err := r.inbox.Expects(call.Caller, call.CallerKey, f); {
 	case err == nil:
 		r.apply(func() { r.engine.Refuse(f, reason) })
 	case !errors.Is(err, zyre.ErrUnknownPeer): // a caller that has left is told of no failure
@@ -69,11 +69,11 @@ func (r *Receiver) noteDirs(call *service.Request, names []struct{ Name string }
 // noteTakenName records a failed transfer to a name that its sender may publish, but cannot replace. No
 // publication is accepted for such a name, and a publisher that does not expect the device sends no query.
 func (r *Receiver) noteTakenName(ev *content.Event) {
-	file := hooks.File(fileOf(ev))
+	file := fileOf(ev)
 	sender, _ := r.node.Peer(ev.Peer) // If it has left, it may publish nothing.
 	isFile := !ev.File.Deleted && !ev.File.SHA256.IsZero()
 	if isFile && r.inbox.Shows(ev.Peer, console.KeyOf(r.node, sender.Headers), file) && !r.inbox.MayReplace(ev.Peer, file) {
-		r.apply(func() { r.engine.Refuse(engine.File(file), console.WithoutPackages(ev.Reason)) })
+		r.apply(func() { r.engine.Refuse(file, console.WithoutPackages(ev.Reason)) })
 	}
 }
 
@@ -81,7 +81,7 @@ func (r *Receiver) noteTakenName(ev *content.Event) {
 func (r *Receiver) list() (l engine.Listing) {
 	var delivered []engine.Item
 	for _, receipt := range r.inbox.Receipts() {
-		r.apply(func() { delivered = append(delivered, r.engine.Describe(engine.File(receipt.File))) })
+		r.apply(func() { delivered = append(delivered, r.engine.Describe(receipt.File)) })
 	}
 	r.apply(func() { l = r.engine.List(delivered) })
 	return l

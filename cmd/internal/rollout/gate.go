@@ -20,21 +20,20 @@ import (
 // admits. The Content stores no files until NewReceiver is called.
 func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
-// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
+// admit implements hooks.Gate.Admit. It lets a file pass if it is the newest publication.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
-	file := engine.File(a.File)
 	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
-	if file.SHA256 == engine.NoContent {
+	if a.File.SHA256 == engine.NoContent {
 		return r.admitRemoval(ctx, a, from)
 	}
 	var isAdmitted bool
-	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
+	r.apply(func() { isAdmitted = r.engine.IsAdmitted(a.File) })
 	if !isAdmitted {
 		offer, err := r.fetchOffer(ctx, a)
 		if err != nil {
 			return err
 		}
-		r.apply(func() { err = r.engine.Admit(file, from, offer) })
+		r.apply(func() { err = r.engine.Admit(a.File, from, offer) })
 		if errors.Is(err, engine.ErrPending) {
 			return err // FILEMQ requests the file again
 		}
@@ -51,9 +50,8 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 // admitRemoval records that a file gives way to the other kind. Before that, it is asked whether an empty
 // directory may take its place. That has no offer, so the publisher's newest one stands for it.
 func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engine.Sender) error {
-	file := engine.File(a.File)
 	if a.IsCommit {
-		r.apply(func() { r.engine.Displace(file, from) })
+		r.apply(func() { r.engine.Displace(a.File, from) })
 		return r.persist()
 	}
 	offer, err := r.fetchOffer(ctx, a)
@@ -63,7 +61,7 @@ func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engi
 	if offer == nil {
 		return err
 	}
-	r.apply(func() { err = r.engine.MayDisplace(file, *offer) })
+	r.apply(func() { err = r.engine.MayDisplace(a.File, *offer) })
 	if err != nil {
 		return errtext.New(err.Error(), err, filemq.ErrDeclined)
 	}
@@ -73,8 +71,8 @@ func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engi
 // outcome tells the inbox what the command has done with a delivered file.
 func (r *Receiver) outcome(f hooks.File) (isInstalled, hasFailed bool) {
 	r.apply(func() {
-		isInstalled = r.engine.IsInstalled(engine.File(f))
-		hasFailed = r.engine.HasCommandFailed(engine.File(f))
+		isInstalled = r.engine.IsInstalled(f)
+		hasFailed = r.engine.HasCommandFailed(f)
 	})
 	return isInstalled, hasFailed
 }
@@ -87,7 +85,7 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *eng
 	}
 	body := a.Publication
 	if body == nil {
-		body, err = r.mesh.Call(ctx, access.ResultsService, Encode(engine.File(a.File)), OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
+		body, err = r.mesh.Call(ctx, access.ResultsService, Encode(a.File), OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	}
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/base/order"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -43,11 +42,11 @@ type Inventory struct {
 func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
 	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
 	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
-	if !r.begin(&r.listings, owner, maxListings) {
+	if !r.listings.add(owner, 1, maxListings) {
 		return nil, service.ErrBusy
 	}
-	defer r.apply(func() { r.listings.Add(owner, -1) })
-	all := inventoryOf(r.list(), func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
+	defer r.listings.add(owner, -1, maxListings)
+	all := inventoryOf(r.list(), func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) })
 	order.Sort(all.Files, compareItems)
 	for files := range slices.Chunk(all.Files, engine.MaxFiles) {
 		if err := call.Send(ctx, Encode(Inventory{Files: files})); err != nil {
@@ -58,17 +57,6 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 	all.Running, all.Fallback = r.runningFor(call)
 	all.IsUnsaved = r.persist() != nil
 	return Encode(all), nil
-}
-
-// begin counts another call of an owner, and reports whether there was room.
-func (r *Receiver) begin(calls *fairshare.Ledger, owner fairshare.Owner, limit int64) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !calls.Allows(owner, 1, limit) {
-		return false
-	}
-	calls.Add(owner, 1)
-	return true
 }
 
 // FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is

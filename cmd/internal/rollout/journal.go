@@ -162,3 +162,9 @@ func (u *unsaved[R]) take() []R {
 
 // putBack undoes take. Records that were added in the meantime are newer, and win.
 func (u *unsaved[R]) putBack(records []R) { u.add(append(records, u.take()...)) }
+
+// Record returns the stored record with a path, or a tombstone.
+func (r *Receiver) Record(path string) (record engine.Record) {
+	r.apply(func() { record = r.engine.Record(path) })
+	return record
+}

@@ -6,14 +6,12 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 var errSupersededWhileBlocked = errtext.New("another version was published while it waited for the running command", filemq.ErrDeclined)
 
-// lockForWrite is the hooks.Lock of the inbox.
-func (r *Receiver) lockForWrite(ctx context.Context, next hooks.File) (unlock func(isStored bool), hasWaited bool, err error) {
-	f := engine.File(next)
+// lockForWrite implements hooks.Gate.Lock.
+func (r *Receiver) lockForWrite(ctx context.Context, f engine.File) (unlock func(isStored bool), hasWaited bool, err error) {
 	var wasAdmitted bool
 	r.apply(func() {
 		r.engine.BeginWrite(f)

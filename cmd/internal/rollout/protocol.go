@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 	"sync"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -168,22 +166,6 @@ func Identify(node *zyre.Node, p *zyre.Peer) engine.Identity {
 // OnlyTo returns the options of a call that no other peer and no other key can answer.
 func OnlyTo(peer engine.Identity) []service.CallOption {
 	return []service.CallOption{service.To(peer.ID), service.ToKey(peer.Key), service.NoWait()}
-}
-
-// publishedFiles yields the files of c once they have been hashed, and again after each change.
-// With isPartial, it does not wait for the files that are still being hashed.
-func publishedFiles(ctx context.Context, c *content.Content, isPartial bool) iter.Seq[[]engine.File] {
-	return func(yield func([]engine.File) bool) {
-		for published := range hooks.Of(c).Published(ctx, isPartial) {
-			var files []engine.File
-			for _, f := range published {
-				files = append(files, engine.File(f))
-			}
-			if !yield(files) {
-				return
-			}
-		}
-	}
 }
 
 // fileOf returns the file that an event is about.

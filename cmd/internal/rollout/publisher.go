@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
-	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
@@ -76,7 +75,6 @@ type Publisher struct {
 	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
 	standing     []byte                       // guarded by mu; a StandingOffer as JSON, or nil until it is known
 	changed      clock.Signal                 // guarded by mu; for standing
-	watches      fairshare.Ledger             // guarded by mu; open calls of recorders
 }
 
 type publication struct {
@@ -120,7 +118,7 @@ func (p *Publisher) Close() {
 
 // refresh assigns a publication to each new version of a file, and returns all files. It lists them
 // while holding p.turn, because an outdated list would republish an old version. For isPartial, see
-// publishedFiles.
+// hooks.Content.Published.
 func (p *Publisher) refresh(ctx context.Context, isPartial bool) (files []engine.File, err error) {
 	select {
 	case p.turn <- struct{}{}:
@@ -128,7 +126,7 @@ func (p *Publisher) refresh(ctx context.Context, isPartial bool) (files []engine
 		return nil, ctx.Err()
 	}
 	defer func() { <-p.turn }()
-	for files = range publishedFiles(ctx, p.content, isPartial) {
+	for files = range hooks.Of(p.content).Published(ctx, isPartial) {
 		p.issue(ctx, files)
 		return files, nil
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
-	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -46,7 +45,8 @@ type Receiver struct {
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
 	recorders   RecorderRule
-	from        []string // content.Options.From
+	listings    callSlots // inventories that are being sent
+	from        []string  // content.Options.From
 	versionFile versionFile
 	reports     reports
 	claims      sync.Map // the engine.Claim of each connected publisher that has made one, by zyre.ID
@@ -66,9 +66,7 @@ type Receiver struct {
 	engine  *engine.Queue                   // guarded by mu; see apply
 	updated map[*engine.Query]chan struct{} // guarded by mu; signaled when an open query has updates
 
-	listings fairshare.Ledger // guarded by mu; inventories that are being sent
-	watches  fairshare.Ledger // guarded by mu; open calls of recorders
-	changed  clock.Signal     // guarded by mu; see nextChange
+	changed clock.Signal // guarded by mu; signals that the inventory may have changed
 
 	unsavedRecords unsaved[engine.Record]       // guarded by mu
 	unsavedEntries unsaved[engine.JournalEntry] // guarded by mu
@@ -99,6 +97,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		from:        how.From,
 		versionFile: versionFile{path: how.VersionFile},
 	}
+	gate := hooks.Gate{Admit: r.admit, Outcome: r.outcome, Claim: r.claimOf}
 	if command != nil {
 		r.command = command
 		r.execute = command.Supervisor.Run
@@ -112,7 +111,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		}
 		r.queued = make(chan struct{}, 1)
 		r.runDone = make(chan struct{})
-		inbox.SetLock(r.lockForWrite)
+		gate.Lock = r.lockForWrite
 	}
 	err := r.restore()
 	if err == nil {
@@ -122,24 +121,21 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		return nil, errors.Join(err, r.closeFiles())
 	}
 	r.stopClaims = r.node.Observe(zyre.Observer{Event: r.forgetClaim})
-	inbox.SetClaims(r.claimOf)
-	inbox.SetGate(r.admit, r.outcome)
+	inbox.SetGate(gate)
 	return r, nil
 }
 
 // engineInbox adapts an inbox to engine.Inbox.
-type engineInbox struct{ inbox hooks.Inbox }
+type engineInbox struct{ hooks.Inbox }
 
-func (in engineInbox) Path(f engine.File) string       { return in.inbox.Path(hooks.File(f)) }
-func (in engineInbox) CheckLatest(f engine.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
-func (engineInbox) Now() int64                         { return time.Now().Unix() }
+func (engineInbox) Now() int64 { return time.Now().Unix() }
 
 func (in engineInbox) Present(f engine.File) engine.Delivery {
-	return deliveryOf(in.inbox.Receipt(hooks.File(f)))
+	return deliveryOf(in.Receipt(f))
 }
 
 func deliveryOf(r hooks.Receipt) engine.Delivery {
-	return engine.Delivery{File: engine.File(r.File), Sender: engine.Sender{Name: r.Peer, Key: r.Key}}
+	return engine.Delivery{File: r.File, Sender: engine.Sender{Name: r.Peer, Key: r.Key}}
 }
 
 // apply calls input, which may use the engine, and performs the effects. It does not touch the
@@ -199,7 +195,7 @@ func (r *Receiver) Note(ev *content.Event) {
 func (r *Receiver) senderOf(ev *content.Event) engine.Sender {
 	p, isConnected := r.node.Peer(ev.Peer)
 	return engine.Sender{
-		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
+		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(fileOf(ev)).Key,
 		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // assumed if the peer has left, so that a failed command is not retried
 	}
 }

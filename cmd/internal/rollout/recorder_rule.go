@@ -1,13 +1,19 @@
 package rollout
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/roster/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
+	"github.com/zyremesh/go-zyre/service"
 )
 
 // RecorderService is the service that a Recorder offers. Unlike access.ResultsService, it is subject
@@ -19,6 +25,8 @@ const RecorderService = "zyre-inventory"
 // concurrent use.
 type RecorderRule struct {
 	Guard *access.Guard
+
+	watches callSlots
 
 	mu     sync.Mutex
 	roster *rosterfile.Roster // guarded by mu; from which rules was derived
@@ -63,4 +71,59 @@ func (r *RecorderRule) literalRules(roster *rosterfile.Roster) []access.Rule {
 		}
 	}
 	return r.rules
+}
+
+// maxWatches is the number of recorders' calls that may wait for a change of one inbox, or of one offer.
+const maxWatches = 16
+
+// serveChange answers a recorder with the body that describe returns, once that is not nil and its engine.Tag differs
+// from known. Until then it sends nothing, so that a recorder causes no traffic while nothing happens. It calls describe
+// again after changed or retry.
+func (r *RecorderRule) serveChange(ctx context.Context, call *service.Request, known string, closing <-chan struct{},
+	describe func() (body []byte, changed <-chan struct{}, retry <-chan time.Time),
+) ([]byte, error) {
+	if err := r.Check(call.CallerKey); err != nil {
+		return nil, service.Fail(codeForbidden, err.Error())
+	}
+	owner := fairshare.OwnerAt(call.CallerKey, "")
+	if !r.watches.add(owner, 1, maxWatches) {
+		return nil, service.ErrBusy
+	}
+	defer r.watches.add(owner, -1, maxWatches)
+	for {
+		body, changed, retry := describe()
+		if err := r.Check(call.CallerKey); err != nil {
+			return nil, service.Fail(codeForbidden, err.Error())
+		}
+		if body != nil && engine.Tag(string(body)) != known {
+			return body, nil
+		}
+		select {
+		case <-retry:
+		case <-changed:
+		case <-closing: // Closing a service does not cancel its handlers.
+			if !clock.IsClosed(changed) { // The last result must not be lost.
+				return nil, service.ErrBusy
+			}
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// callSlots counts the open calls of each owner. It is safe for concurrent use.
+type callSlots struct {
+	mu   sync.Mutex
+	open fairshare.Ledger // guarded by mu
+}
+
+// add changes the count of an owner, and reports whether there was room.
+func (s *callSlots) add(owner fairshare.Owner, delta, limit int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if delta > 0 && !s.open.Allows(owner, delta, limit) {
+		return false
+	}
+	s.open.Add(owner, delta)
+	return true
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -26,8 +27,8 @@ type obstacle func(t *testing.T, gw *publisher, lamp *device) (remove func())
 
 func busyDevice(_ *testing.T, _ *publisher, lamp *device) func() {
 	r, other := lamp.receiver, fairshare.OwnerAt(curve.Key{1}, "")
-	r.apply(func() { r.listings.Add(other, 100*maxListings) })
-	return func() { r.apply(func() { r.listings.Add(other, -100*maxListings) }) }
+	r.listings.add(other, 100*maxListings, math.MaxInt32)
+	return func() { r.listings.add(other, -100*maxListings, maxListings) }
 }
 
 func ledgerWith(text string) obstacle {

@@ -33,11 +33,11 @@ func TestInventoriesAreLimitedPerKey(t *testing.T) {
 	r := new(Receiver)
 	begun := 0
 	for range maxListings {
-		if r.begin(&r.listings, "guest", maxListings) {
+		if r.listings.add("guest", 1, maxListings) {
 			begun++
 		}
 	}
-	if begun != maxListings/4*3 || !r.begin(&r.listings, "ann", maxListings) {
-		t.Errorf("one key has %d inventories, and all have %d", begun, r.listings.Total())
+	if begun != maxListings/4*3 || !r.listings.add("ann", 1, maxListings) {
+		t.Errorf("one key has %d inventories, and all have %d", begun, r.listings.open.Total())
 	}
 }

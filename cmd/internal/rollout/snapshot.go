@@ -11,8 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/base/clock"
-	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/base/order"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -27,8 +25,6 @@ const (
 	MaxSnapshot = 16 << 10
 	// maxSnapshotReason is the length at which a Snapshot truncates the reason of a failure, in bytes.
 	maxSnapshotReason = 300
-	// maxWatches is the number of recorders' calls that may wait for a change of one inbox.
-	maxWatches = 16
 	// saveRetry is how often a receiver that a recorder watches tries again to write to its disk.
 	saveRetry = time.Minute
 )
@@ -128,41 +124,16 @@ func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
 	return s
 }
 
-// serveSnapshot returns a Snapshot as soon as its engine.Tag differs from known. Until then it sends
-// nothing, so that a recorder costs an idle device no traffic.
+// serveSnapshot returns a Snapshot as soon as its engine.Tag differs from known.
 func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, known string) ([]byte, error) {
-	if err := r.recorders.Check(call.CallerKey); err != nil {
-		return nil, service.Fail(codeForbidden, err.Error())
-	}
-	owner := fairshare.OwnerAt(call.CallerKey, "")
-	if !r.begin(&r.watches, owner, maxWatches) {
-		return nil, service.ErrBusy
-	}
-	defer r.apply(func() { r.watches.Add(owner, -1) })
-	for isClosing := false; !isClosing; {
-		changed := r.nextChange()
+	return r.recorders.serveChange(ctx, call, known, r.closing, func() (_ []byte, changed <-chan struct{}, retry <-chan time.Time) {
+		r.apply(func() { changed = r.changed.Next() })
 		s := r.snapshot(call)
-		body := s.Fit()
-		if err := r.recorders.Check(call.CallerKey); err != nil {
-			return nil, service.Fail(codeForbidden, err.Error())
-		}
-		if engine.Tag(string(body)) != known {
-			return body, nil
-		}
-		var retry <-chan time.Time
 		if s.IsUnsaved {
 			retry = time.After(saveRetry)
 		}
-		select {
-		case <-retry:
-		case <-changed:
-		case <-r.closing:
-			isClosing = !clock.IsClosed(changed) // the last result must not be lost
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-	return nil, service.ErrBusy
+		return s.Fit(), changed, retry
+	})
 }
 
 // snapshot lists the inbox for a recorder. Without rules, any member can be one, so it gets no more
@@ -183,17 +154,10 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	whole := *s
 	s.Position = r.reports.next(engine.Tag(string(whole.Fit())))
 	if !hooks.Guard(r.node).Policy().HasRules() {
-		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
+		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) })
 		s.Files = shown.Files
 		s.Hidden = shown.Hidden
 		s.Running, s.Fallback = r.runningFor(call)
 	}
 	return s
-}
-
-// nextChange returns a channel that is closed when the inventory may have changed.
-func (r *Receiver) nextChange() <-chan struct{} {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.changed.Next()
 }

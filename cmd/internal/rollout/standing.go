@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -130,41 +129,11 @@ func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
 
 // serveStanding returns the StandingOffer to a recorder as soon as its engine.Tag differs from known.
 func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, known string) ([]byte, error) {
-	if err := p.recorders.Check(call.CallerKey); err != nil {
-		return nil, service.Fail(codeForbidden, err.Error())
-	}
-	owner := fairshare.OwnerAt(call.CallerKey, "")
-	if !p.countWatch(owner, 1) {
-		return nil, service.ErrBusy
-	}
-	defer p.countWatch(owner, -1)
-	for p.recorders.Check(call.CallerKey) == nil {
+	return p.recorders.serveChange(ctx, call, known, p.ctx.Done(), func() ([]byte, <-chan struct{}, <-chan time.Time) {
 		p.mu.Lock()
-		body, changed := p.standing, p.changed.Next()
-		p.mu.Unlock()
-		if body != nil && engine.Tag(string(body)) != known {
-			return body, nil
-		}
-		select {
-		case <-changed:
-		case <-p.ctx.Done(): // Closing a service does not cancel its handlers.
-			return nil, service.ErrBusy
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-	return nil, service.Fail(codeForbidden, "the caller is no longer a recorder")
-}
-
-// countWatch adds delta to the open calls of a recorder, and reports whether there was room.
-func (p *Publisher) countWatch(owner fairshare.Owner, delta int64) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if delta > 0 && !p.watches.Allows(owner, delta, maxWatches) {
-		return false
-	}
-	p.watches.Add(owner, delta)
-	return true
+		defer p.mu.Unlock()
+		return p.standing, p.changed.Next(), nil
+	})
 }
 
 // SelectedWords returns the folded names and roles that o is meant for. It is empty for all receivers.

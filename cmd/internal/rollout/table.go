@@ -13,22 +13,13 @@ import (
 func (c client) table(use func(*verdict.Table)) { hooks.Of(c.publisher.content).Results(use) }
 
 func (c client) statusOf(peer engine.Identity) (status verdict.Status) {
-	c.table(func(t *verdict.Table) { status = t.StatusOf(verdict.Identity(peer)) })
+	c.table(func(t *verdict.Table) { status = t.StatusOf(peer) })
 	return status
 }
 
 func (c client) stateOf(peer engine.Identity, f engine.File) (state verdict.Kind, reason string) {
-	c.table(func(t *verdict.Table) {
-		state, reason = t.Result(verdict.Identity(peer), verdict.Name{Group: f.Group, Name: f.Name}, f.SHA256)
-	})
+	c.table(func(t *verdict.Table) { state, reason = t.Result(peer, f) })
 	return state, reason
-}
-
-// confirm adds the answer to a query to the table.
-func (c client) confirm(peer engine.Identity, f engine.File) {
-	c.table(func(t *verdict.Table) {
-		t.Confirm(verdict.Identity(peer), verdict.Name{Group: f.Group, Name: f.Name}, f.SHA256)
-	})
 }
 
 // transfer implements engine.TallyConfig.Transfer.

@@ -135,7 +135,7 @@ func (t *Tracker) Watch(opt *content.Options) {
 		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }
 	}
 	hooks.Of(opt).MaySend = func(peer zyre.ID, key curve.Key, f hooks.File) (maySend bool) {
-		t.apply(func() { maySend = t.engine.MaySend(engine.Identity{ID: peer, Key: key}, engine.File(f)) })
+		t.apply(func() { maySend = t.engine.MaySend(engine.Identity{ID: peer, Key: key}, f) })
 		return maySend
 	}
 	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
@@ -161,7 +161,7 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	t.ctx, t.stop = context.WithCancel(ctx)
 	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
-		for range publishedFiles(t.ctx, t.content, false) {
+		for range hooks.Of(t.content).Published(t.ctx, false) {
 			if t.Refresh() != nil {
 				return // the publisher is shutting down
 			}

@@ -51,7 +51,7 @@ const AnswerTimeout = time.Second
 type OfferHooks struct {
 	IsMoved func() bool // reports whether the inbox was moved, and is about to be reopened
 	// Answered is called with the reason why an offer is refused, or with "" once its file is stored.
-	Answered func(ctx context.Context, call *service.Request, refusal string)
+	Answered func(call *service.Request, refusal string)
 }
 
 // AcceptOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
@@ -74,7 +74,7 @@ func AcceptOffers(m *service.Mesh, c *content.Content, on *OfferHooks) (end func
 			return nil, err
 		}
 		if on != nil {
-			on.Answered(ctx, r, console.WithoutPackages(reason))
+			on.Answered(r, console.WithoutPackages(reason))
 		}
 		if reason != "" {
 			return nil, service.Fail(409, reason)
@@ -84,11 +84,16 @@ func AcceptOffers(m *service.Mesh, c *content.Content, on *OfferHooks) (end func
 	if err != nil {
 		return nil, err
 	}
+	return closer(offers), nil
+}
+
+// closer returns a function that gives a service AnswerTimeout to close.
+func closer(s *service.Service) func() {
 	return func() {
 		last, cancel := context.WithTimeout(context.Background(), AnswerTimeout)
 		defer cancel()
-		_ = offers.Close(last) // a sender retries if it gets no response
-	}, nil
+		_ = s.Close(last) // a sender retries if it gets no response
+	}
 }
 
 // MakeInbox creates the inbox directory if it does not exist.

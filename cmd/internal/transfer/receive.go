@@ -102,35 +102,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 				return err
 			}
 		}
-		var results *rollout.Receiver
-		isOpen := make(chan struct{}) // closed once results is set
-		endMirrors, err := r.acceptMirrors(m, c, &opt, func(ctx context.Context) *rollout.Receiver {
-			select {
-			case <-isOpen:
-				return results
-			case <-ctx.Done():
-				return nil
-			}
-		}) // first, so that no receiver seems to lack it
-		if err != nil {
-			return err
-		}
-		defer endMirrors()
-		end, err := AcceptOffers(m, c, &OfferHooks{IsMoved: isMoved, Answered: func(ctx context.Context, call *service.Request, refusal string) {
-			select {
-			case <-isOpen:
-				results.NoteOffer(call, refusal)
-			case <-ctx.Done():
-			}
-		}})
-		if err != nil {
-			return err
-		}
-		defer end()
-		return r.withResults(ctx, m, c, &opt, events, out, func() {
-			results = r.results
-			close(isOpen)
-		})
+		return r.withResults(ctx, m, c, &opt, events, out, isMoved)
 	})
 	// The publishers of these files were told that they have arrived.
 	for _, ev := range queue.Rest() {

@@ -15,10 +15,9 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// withResults answers the queries of publishers and runs the command while files are received. It calls
-// opened once it has set r.results.
+// withResults answers the queries of publishers and runs the command while files are received.
 func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.Content, opt *content.Options,
-	events <-chan content.Event, out *Printer, opened func(),
+	events <-chan content.Event, out *Printer, isMoved func() bool,
 ) error {
 	if r.Command != nil {
 		r.Command.Supervisor = execute.NewSupervisor()
@@ -29,15 +28,23 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}
-	out.Linef("%s %-9s %s is receiving into %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.Dir)
-	err = out.Flush()
-	if r.Embedded != nil {
-		r.Embedded()
+	r.results = results
+	endMirrors, err := r.acceptMirrors(m, c, opt, results) // first, so that no receiver seems to lack it
+	var endOffers func()
+	if err == nil {
+		defer endMirrors()
+		endOffers, err = AcceptOffers(m, c, &OfferHooks{IsMoved: isMoved, Answered: results.NoteOffer})
+	}
+	if err == nil {
+		defer endOffers()
+		out.Linef("%s %-9s %s is receiving into %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.Dir)
+		err = out.Flush()
+		if r.Embedded != nil {
+			r.Embedded()
+		}
 	}
 	running, stop := context.WithCancel(ctx)
 	outcomes := make(chan rollout.Outcome, 1)
-	r.results = results
-	opened()
 	out.LabelOf = results.LabelOf
 	r.outcomes = outcomes
 	left := r.Count - r.seen // never reaches 0 without --count

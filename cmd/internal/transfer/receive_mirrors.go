@@ -2,6 +2,8 @@ package transfer
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,20 +20,18 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// acceptMirrors performs the rounds of "publish --mirror" until end is called. results waits for the inbox's
-// rollout.Receiver, or returns nil once its context is done.
-func (r *Receiver) acceptMirrors(m *service.Mesh, c *content.Content, opt *content.Options, results func(context.Context) *rollout.Receiver) (end func(), err error) {
+// acceptMirrors performs the rounds of "publish --mirror" until end is called.
+func (r *Receiver) acceptMirrors(m *service.Mesh, c *content.Content, opt *content.Options, results *rollout.Receiver) (end func(), err error) {
 	mirrors := &mirror.Receiver{Inbox: hooks.Of(c).Inbox.(filestore.Inbox), Exact: r.Exact}
 	if r.Command == nil {
 		mirrors.Growth = tree.Appended
 	}
-	mirrors.HadOtherSource = func(ctx context.Context, key curve.Key, req *mirror.Request) bool {
+	mirrors.HadOtherSource = func(_ context.Context, key curve.Key, req *mirror.Request) bool {
 		sender := req.Host
 		if !key.IsZero() {
 			sender = key.String()
 		}
-		records := results(ctx)
-		return records != nil && records.HadOtherSource(engine.File{Group: req.Group, Name: req.Top}, sender, req.Source)
+		return hadOtherSource(results, hooks.Of(c).Inbox.Path(hooks.File{Group: req.Group, Name: req.Top}), sender, req.Source)
 	}
 	var mu sync.Mutex
 	var refusals loglimit.Limiter[string]
@@ -46,9 +46,18 @@ func (r *Receiver) acceptMirrors(m *service.Mesh, c *content.Content, opt *conte
 	if err != nil {
 		return nil, err
 	}
-	return func() {
-		last, cancel := context.WithTimeout(context.Background(), AnswerTimeout)
-		defer cancel()
-		_ = rounds.Close(last) // A sender tries again if it gets no response.
-	}, nil
+	return closer(rounds), nil
+}
+
+// hadOtherSource reports whether release 0.10.0 has recorded another source for a sender's mirror in the directory top,
+// or in a parent. sender is its key or, without security, the tag of its host.
+func hadOtherSource(results *rollout.Receiver, top, sender, source string) bool {
+	isSource := func(tag string) bool { return slices.Contains(strings.Fields(source), tag) }
+	for dir := top; dir != ""; dir = tree.Parent(dir) {
+		// The implied record of a parent may come from a sibling of top.
+		if r := results.Record(dir + "//" + engine.Tag(sender)); !r.IsTombstone() && (dir == top || !r.IsImplied) {
+			return r.Directory != "" && !slices.ContainsFunc(strings.Fields(r.Directory), isSource)
+		}
+	}
+	return false
 }

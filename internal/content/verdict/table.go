@@ -14,6 +14,13 @@ type Name struct {
 	Name  string
 }
 
+// File identifies one version of a published file.
+type File struct {
+	Group  string `json:"group,omitempty"` // empty if the file is for all peers
+	Name   string `json:"name"`
+	SHA256 string `json:"sha256"` // in hex
+}
+
 // Identity identifies a receiver. The ID is only a claim, so results under one key never affect another.
 type Identity struct {
 	ID  zre.ID // zero for a client that is not a node
@@ -161,15 +168,15 @@ func (t *Table) HasCopy(name Name) bool { return t.IsPublished(name) && t.files[
 func (t *Table) Totals() (sent, had uint64) { return t.sent, t.had }
 
 // find returns the row of a node and the column of a file, if it has that digest.
-func (t *Table) find(id Identity, name Name, sha256 string) (r *row, f *file, ok bool) {
+func (t *Table) find(id Identity, version File) (r *row, f *file, ok bool) {
 	r = t.rows[rowID{Identity: id}]
-	f = t.files[name]
-	return r, f, r != nil && f != nil && hex.EncodeToString(f.sha256[:]) == sha256
+	f = t.files[Name{version.Group, version.Name}]
+	return r, f, r != nil && f != nil && hex.EncodeToString(f.sha256[:]) == version.SHA256
 }
 
-// Result returns the state of a version of a file at a node, and the cause of a failure. sha256 is in hex.
-func (t *Table) Result(id Identity, name Name, sha256 string) (state Kind, reason string) {
-	r, f, ok := t.find(id, name, sha256)
+// Result returns the state of a version of a file at a node, and the cause of a failure.
+func (t *Table) Result(id Identity, version File) (state Kind, reason string) {
+	r, f, ok := t.find(id, version)
 	if !ok {
 		return 0, ""
 	}
@@ -184,8 +191,8 @@ func (t *Table) HasStored(id Identity, name Name) bool {
 
 // Confirm records that a node has answered a query by saying that it has stored a file. That answer can
 // overtake the report, or outlive its connection.
-func (t *Table) Confirm(id Identity, name Name, sha256 string) {
-	if r, f, ok := t.find(id, name, sha256); ok && !r.state(f, f.revision).HasArrived() {
+func (t *Table) Confirm(id Identity, version File) {
+	if r, f, ok := t.find(id, version); ok && !r.state(f, f.revision).HasArrived() {
 		t.noteListed(r, f)
 	}
 }

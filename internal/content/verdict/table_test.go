@@ -225,13 +225,13 @@ func TestAResultIsAboutOneVersionAtOneNode(t *testing.T) {
 	s := newScene(t)
 	a, digest := Name{Name: "a"}, strings.Repeat("0", 64)
 	s.both(1, Offered, Failed)
-	result := func(digest string) string { return fmt.Sprint(s.Result(ann.Identity, a, digest)) }
+	result := func(digest string) string { return fmt.Sprint(s.Result(ann.Identity, File{a.Group, a.Name, digest})) }
 	check.Equal(t, "both files are rejected", s.Summarize(s.now, &s.wait).IsRejected, true)
-	s.Confirm(ann.Identity, a, "another version")
-	s.Confirm(Identity{}, a, digest)
+	s.Confirm(ann.Identity, File{a.Group, a.Name, "another version"})
+	s.Confirm(Identity{}, File{a.Group, a.Name, digest})
 	check.Equal(t, "the failure", result(digest), fmt.Sprint(Failed, "disk full"))
 	check.Equal(t, "another version", result("other"), "0")
-	s.Confirm(ann.Identity, a, digest)
+	s.Confirm(ann.Identity, File{a.Group, a.Name, digest})
 	check.Equal(t, "ann has it", s.HasStored(ann.Identity, a), true)
 	check.Equal(t, "a stranger has it", s.HasStored(Identity{}, a), false)
 	check.Equal(t, "ann has an unknown file", s.HasStored(ann.Identity, Name{}), false)

@@ -60,7 +60,7 @@ type Record struct {
 	Refusal Refusal `json:"refusal,omitzero"`
 	// Runs is only in the record of Queue.BeginRun.
 	Runs string `json:"runs,omitempty"`
-	// Directory is only in the records of Queue.NoteMirror. IsImplied means that only a subdirectory is its mirror.
+	// Directory is only in the records that 0.10.0 has stored for mirrors. IsImplied means that only a subdirectory is its mirror.
 	Directory string `json:"directory,omitempty"`
 	IsImplied bool   `json:"implied,omitempty"`
 }

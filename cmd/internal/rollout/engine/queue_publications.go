@@ -203,3 +203,6 @@ func (item *Item) setOrder(r *Record) {
 		item.Next = short(r.SHA256)
 	}
 }
+
+// Record returns the record with a path, or a tombstone.
+func (e *Queue) Record(path string) Record { return e.records[path] }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 )
 
 const (
@@ -14,11 +15,7 @@ const (
 )
 
 // File identifies one version of a published file.
-type File struct {
-	Group  string `json:"group,omitempty"` // empty if the file is for all peers
-	Name   string `json:"name"`
-	SHA256 string `json:"sha256"` // in hex
-}
+type File = verdict.File
 
 // State is the progress of one version of a file at one receiver.
 type State string

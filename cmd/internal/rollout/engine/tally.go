@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -26,10 +27,7 @@ type TallyConfig struct {
 }
 
 // Identity identifies a peer. The ID alone does not, because another key may claim it later.
-type Identity struct {
-	ID  zre.ID
-	Key curve.Key // zero without security
-}
+type Identity = verdict.Identity
 
 // Kind is a peer's role in roll-outs.
 type Kind int

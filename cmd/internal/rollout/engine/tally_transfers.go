@@ -44,7 +44,7 @@ func (e *Tally) touch(now time.Time, id Identity) *client {
 func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
 	for id, byKey := range e.clients { // in any order
 		for key, c := range byKey { // in any order
-			if connected[Identity{id, key}] == nil && now.Sub(c.lastSeen) > clientRetention {
+			if connected[Identity{ID: id, Key: key}] == nil && now.Sub(c.lastSeen) > clientRetention {
 				delete(byKey, key)
 			}
 		}
@@ -81,7 +81,7 @@ func (e *Tally) Subscribed(now time.Time, id Identity, p *Peer) {
 
 // Unsubscribed records that a client has disconnected. key is zero if it is no longer known.
 func (e *Tally) Unsubscribed(peer zre.ID, key curve.Key) {
-	if r := e.online[Identity{peer, key}]; r != nil {
+	if r := e.online[Identity{ID: peer, Key: key}]; r != nil {
 		e.index.setCopy(r, false) // it may restart before the next Look
 	}
 }

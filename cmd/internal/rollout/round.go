@@ -36,10 +36,3 @@ func (p *Publisher) NoteRefusal(reason string) {
 		clock.Wake(p.learned)
 	}
 }
-
-// HadOtherSource reports whether release 0.10.0 has recorded another source for a sender's mirror of a directory.
-// sender is its key or, without security, the tag of its host.
-func (r *Receiver) HadOtherSource(top engine.File, sender, source string) (isOther bool) {
-	r.apply(func() { isOther = r.engine.HasOtherMirror(top, sender, source) })
-	return isOther
-}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 
@@ -145,12 +146,17 @@ func vote(t *testing.T) (*lease.Lease, *lease.Voter, []*zyre.Node) {
 
 func openLease(t *testing.T, _ func()) instance {
 	l, _, nodes := vote(t)
-	return instance{value: l, node: nodes[0], layer: `lease "job"`}
+	args := map[string]func() []any{"Run": fixed(func(context.Context, *lease.Term) error { return nil })}
+	return instance{value: l, args: args, node: nodes[0], layer: `lease "job"`}
 }
 
 func openTerm(t *testing.T, _ func()) instance {
 	l, _, _ := vote(t)
-	return instance{value: check.Must(l.Hold(t.Context()))}
+	args := map[string]func() []any{"Update": fixed(func(tx *lease.Tx) error {
+		tx.Set("time", time.Now())
+		return nil
+	})}
+	return instance{value: check.Must(l.Hold(t.Context())), args: args}
 }
 
 func openVoter(t *testing.T, _ func()) instance {

@@ -121,7 +121,8 @@ func TestOnlyEditsAreMovedOutOfTheUsersTree(t *testing.T) {
 	l.put(l.copy, "d/c=edit")
 	l.put(l.src, "d=file mine=file empty=file")
 	l.publish("--mirror --expect=lab", 1)
-	l.want("a=a b=b d=file empty=file mine/x=mine")
+	l.want("a=a b=b d=file mine/x=mine")
+	hosttest.WantDir(t, l.copy+"/empty")
 	l.wantAside("d/c=edit")
 }
 

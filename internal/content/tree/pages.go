@@ -26,7 +26,7 @@ type Page struct {
 	ID      PageID
 	Data    []byte
 	Entries Listing
-	Size    int // of Data and of the names in full; only ParsePage sets it
+	Size    int // the bytes in Data and in the full names; only ParsePage sets it
 }
 
 // Pages is a whole listing in pages.

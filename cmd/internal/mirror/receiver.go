@@ -47,7 +47,7 @@ type Receiver struct {
 	Growth tree.Growth
 	// HadOtherSource is Round.HadOtherSource for a request.
 	HadOtherSource func(ctx context.Context, key curve.Key, req *Request) bool
-	// OnRefusal is told why a round has changed nothing.
+	// OnRefusal is called with the error of a round that has been refused.
 	OnRefusal func(from zyre.ID, top string, err error)
 
 	mesh  *service.Mesh

@@ -10,7 +10,7 @@ import (
 // retryBackoff is the delay before a standing mirror repeats a round that has left something to do.
 var retryBackoff = backoff.Policy{First: 2 * time.Second, Max: AuditInterval}
 
-// Repeat runs the rounds of a standing mirror until ctx is done: at once, after each signal on changed, and every
+// Repeat runs the rounds of a standing mirror until ctx is done: immediately, after each signal on changed, and every
 // AuditInterval. round reports whether it has left nothing to do.
 func Repeat(ctx context.Context, changed <-chan struct{}, round func(isAudit bool) (isComplete bool)) {
 	audited, delay := time.Now(), retryBackoff.First

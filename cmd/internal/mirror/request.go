@@ -20,7 +20,7 @@ type Request struct {
 	IsAudit  bool     `json:"audit,omitempty"`
 }
 
-// Outcome is what has become of an entry.
+// Outcome is the result for an entry.
 type Outcome string
 
 // The outcomes.
@@ -40,7 +40,7 @@ type Result struct {
 	Reason  string  `json:"reason,omitempty"`
 }
 
-// A Report is news of a round.
+// A Report describes the progress of a round.
 type Report struct {
 	Needs       int64             `json:"needs,omitempty"`  // the bytes of the files that the copy lacks
 	Reuses      int               `json:"reuses,omitempty"` // the files that are about to be copied from other names

@@ -112,7 +112,7 @@ func (r *Round) Run(ctx context.Context, s *Session) (*Summary, error) {
 	return &r.summary, r.apply(ctx, s, plan, source)
 }
 
-// isWanted reports whether the round has no reason to end a download. name is that in the store.
+// isWanted reports whether a download may continue. name is its name in the store.
 func (r *Round) isWanted(name string, digest filemq.SHA256) bool {
 	name, isInTree := tree.Below(r.Tree.Top, name)
 	e := r.Listing.Get(name)

@@ -60,7 +60,7 @@ func NewSender(m *service.Mesh) (s *Sender, err error) {
 	return s, err
 }
 
-// Close ends the requests of the receivers.
+// Close cancels the requests of the receivers.
 func (s *Sender) Close() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -70,7 +70,7 @@ func (s *Sender) Close() {
 // SentBytes returns how many bytes of files were sent other than in pieces, before compression.
 func (s *Sender) SentBytes() uint64 { return s.sent.Load() }
 
-// Sync has a receiver perform a round, and passes its news to report. Only one may run for each receiver.
+// Sync has a receiver perform a round, and passes its progress to report. Only one may run for each receiver.
 // If the receiver refuses, the error is a *Refusal. After any other, it may answer another request.
 func (s *Sender) Sync(ctx context.Context, to zyre.ID, key curve.Key, req Request, source *Snapshot, report func(Report)) (*Summary, error) {
 	req.Disks = source.Disks

@@ -38,7 +38,7 @@ type Source struct {
 	Select func(dir string) func(name string, info fs.FileInfo) fs.FileInfo
 	// Keeps, if not nil, reports whether the copy of an entry that Select has left out stays. By default, it does.
 	Keeps func(name string) bool
-	// OnError is told of an entry that is left out because of an error.
+	// OnError is called for an entry that is left out because of an error.
 	OnError func(name string, err error)
 
 	MaxEntries int  // limits the files, and separately the directories; 0 means no limit
@@ -191,7 +191,7 @@ func (s *Source) isReplaced(root fs.FileInfo) bool {
 	return s.root == nil || !os.SameFile(s.root, root) || disk.AccessOf(s.root) != disk.AccessOf(root)
 }
 
-// Close ends the notifications, and saves the digests.
+// Close stops the notifications, and saves the digests.
 func (s *Source) Close() {
 	s.unwatch()
 	s.save()

@@ -34,7 +34,7 @@ const (
 const (
 	// maxWants limits the pages or files in one request.
 	maxWants = 4096
-	// idleTimeout ends a request to a sender that makes no progress.
+	// idleTimeout cancels a request to a sender that makes no progress.
 	idleTimeout = time.Minute
 )
 

@@ -62,7 +62,7 @@ func (r *peerRound) run(ctx context.Context, isAudit bool) (hasFiles bool, err e
 	return err == nil && !summary.IsSource, err
 }
 
-// note handles the news of the round. The caller must hold mu.
+// note handles a report of the round. The caller must hold mu.
 func (r *peerRound) note(news *mirror.Report) {
 	for _, d := range news.Differences {
 		file := tree.Join(r.tree.name, d.Name)

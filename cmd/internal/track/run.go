@@ -71,7 +71,7 @@ func (r *trackRun) run(ctx, moved context.Context) error {
 	return err
 }
 
-// follow copies each change until ctx is done. rounds ends the one that is running then.
+// follow copies each change until ctx is done. rounds cancels the one that is running then.
 func (r *trackRun) follow(ctx, rounds context.Context) (refusal error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var latest atomic.Pointer[mirror.Snapshot]

@@ -36,13 +36,13 @@ type Keeper interface {
 	Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error)
 	// Fetch stores a file in pieces, and returns how many of its bytes were there. The error may be filemq.ErrPieces.
 	Fetch(ctx context.Context, want filemq.Entry, progress func(int64)) (had int64, err error)
-	// Abandon ends the downloads that have outlasted an earlier round, unless they are still wanted.
+	// Abandon cancels the downloads that have outlasted an earlier round, unless they are still wanted.
 	Abandon(ctx context.Context, isWanted func(name string, digest filemq.SHA256) bool)
 	// SetModes applies the modes and the time of a file, or creates an empty directory.
 	SetModes(ctx context.Context, e filemq.Entry) error
 	// Change calls change once nothing else is using a name, unless the sender has lost its permission.
 	Change(ctx context.Context, name string, change func() error) error
-	// Notify tells the user about an entry.
+	// Notify reports an event to the user.
 	Notify(ev filemq.Event)
 }
 

@@ -37,10 +37,9 @@ type actor struct {
 	paused         bool // it receives nothing
 	quietMode      bool // it sends only answers to probes
 	closing        bool
-	number         uint64              // number of the last message
-	toPeer         map[zyre.ID]*uint64 // number of whispers to each peer
-	toGroup        map[string]*uint64  // number of shouts to each group
-	groups         []bool              // the groups of Talk.Churn that it is in
+	number         uint64                 // number of the last message
+	sentTo         map[destination]uint64 // number of messages
+	groups         []bool                 // the groups of Talk.Churn that it is in
 	peers          []zyre.ID
 	lastShoutReply time.Time // when it last answered a shout with a shout
 	probe          uint64    // number of the last probe
@@ -61,7 +60,7 @@ func start(ctx context.Context, spec Spec, rec *Recorder) (*actor, error) {
 	a := &actor{
 		spec: spec, id: cfg.ID, rec: rec, tasks: make(chan func()), ended: make(chan struct{}),
 		rng: rand.New(rand.NewPCG(spec.Seed, uint64(spec.Life))), groups: make([]bool, spec.Talk.Churn),
-		probes: map[uint64]chan<- uint64{}, toPeer: map[zyre.ID]*uint64{}, toGroup: map[string]*uint64{},
+		probes: map[uint64]chan<- uint64{}, sentTo: map[destination]uint64{},
 	}
 	// Record the start first: peers may see the node before Start returns.
 	a.note(history.Record{Kind: history.Up, Name: spec.Name, Mesh: spec.Mesh})
@@ -102,9 +101,11 @@ func (a *actor) run() {
 	var receiver sync.WaitGroup
 	receiver.Go(func() { a.receive(batches) })
 	defer receiver.Wait()
-	churn, chatter := optionalTicker(a.spec.Talk.Churn > 0, churnInterval), optionalTicker(a.spec.Talk.Every > 0, a.spec.Talk.Every)
-	defer churn.Stop()
-	defer chatter.Stop()
+	chatter := time.Tick(a.spec.Talk.Every) // nil for 0
+	var churn <-chan time.Time
+	if a.spec.Talk.Churn > 0 {
+		churn = time.Tick(churnInterval)
+	}
 	for {
 		from := batches
 		if a.paused && !a.closing {
@@ -122,24 +123,12 @@ func (a *actor) run() {
 			}
 		case task := <-a.tasks:
 			task()
-		case <-churn.C:
+		case <-churn:
 			a.churn()
-		case <-chatter.C:
+		case <-chatter:
 			a.whisperAny()
 		}
 	}
-}
-
-// optionalTicker returns a ticker, or one that never ticks if on is false.
-func optionalTicker(on bool, every time.Duration) *time.Ticker {
-	if !on {
-		every = time.Hour
-	}
-	t := time.NewTicker(every)
-	if !on {
-		t.Stop()
-	}
-	return t
 }
 
 // errEnded is the error of a request to an actor that has ended.

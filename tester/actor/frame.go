@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // A House in another process writes a sequence of frames to its standard output:
@@ -44,9 +45,7 @@ func readFrame(r *bufio.Reader, buf *[]byte) (kind byte, body []byte, err error)
 	if n > maxFrame {
 		return 0, nil, fmt.Errorf("actor: a frame of %d bytes exceeds the limit of %d", n, maxFrame)
 	}
-	if cap(*buf) < n {
-		*buf = make([]byte, n)
-	}
+	*buf = slices.Grow((*buf)[:0], n)
 	body = (*buf)[:n]
 	_, err = io.ReadFull(r, body)
 	return head[0], body, err

@@ -5,9 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/tester/internal/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -147,23 +150,12 @@ func (h *House) find(name string) (*actor, error) {
 func (h *House) Close() error {
 	h.mu.Lock()
 	h.closed = true
-	var all []*actor
-	for _, a := range h.actors {
-		all = append(all, a)
-	}
+	all := slices.Collect(maps.Values(h.actors))
 	clear(h.actors)
 	h.mu.Unlock()
-	errs := make([]error, len(all))
-	var closing sync.WaitGroup
-	for i, a := range all {
-		closing.Go(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), 2*closeTimeout)
-			defer cancel()
-			errs[i] = a.close(ctx)
-		})
-	}
-	closing.Wait()
-	return errors.Join(append(errs, h.station.Close())...)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*closeTimeout)
+	defer cancel()
+	return errors.Join(together.Each(all, func(a *actor) error { return a.close(ctx) }), h.station.Close())
 }
 
 // runImpostor carries out the requests of package impostor.

@@ -201,14 +201,12 @@ func (p *Process) End(timeout time.Duration) error {
 	p.write.Lock()
 	_ = p.in.Close()
 	p.write.Unlock()
-	late := time.NewTimer(timeout)
-	defer late.Stop()
 	select {
 	case <-p.ended:
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		return p.why
-	case <-late.C:
+	case <-time.After(timeout):
 		return errors.Join(fmt.Errorf("process %d did not exit within %v and was killed", p.PID(), timeout), p.Kill())
 	}
 }

@@ -1,8 +1,6 @@
 package actor
 
 import (
-	"errors"
-
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -54,14 +52,4 @@ func (a *actor) recordEvent(ev *zyre.Event, c content) {
 		r.Heard(ev.Frames[0])
 	}
 	a.rec.add(r)
-}
-
-// recordSend records a sent message, or that the peer does not exist.
-func (a *actor) recordSend(kind history.Kind, m *history.Message, err error) {
-	switch {
-	case err == nil:
-		a.note(history.Record{Kind: kind, Peer: m.To, Group: m.Group, N: m.N, Seq: m.Seq})
-	case errors.Is(err, zyre.ErrUnknownPeer):
-		a.note(history.Record{Kind: history.Refused, Peer: m.To})
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
@@ -46,14 +47,7 @@ const tick = 100 * time.Millisecond
 
 // KeepTicking calls Tick regularly until ctx ends.
 func (r *Recorder) KeepTicking(ctx context.Context) {
-	t := time.NewTicker(tick)
-	defer t.Stop()
-	for {
-		select {
-		case <-t.C:
-			r.Tick()
-		case <-ctx.Done():
-			return
-		}
+	for clock.Sleep(ctx, tick) == nil {
+		r.Tick()
 	}
 }

@@ -2,6 +2,7 @@ package actor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -102,50 +103,42 @@ func groupName(i int) string { return fmt.Sprintf("GROUP%02d", i) }
 // quiet reports whether the application sends only answers.
 func (a *actor) quiet() bool { return a.closing || a.paused || a.quietMode }
 
-// next numbers a message. If it cannot be sent, the next message gets the same numbers.
-func (a *actor) next(m history.Message) (msg history.Message, counter *uint64) {
-	counter = a.toGroup[m.Group]
-	if m.Group == "" {
-		counter = a.toPeer[m.To]
-	}
-	if counter == nil {
-		counter = new(uint64)
-		if m.Group == "" {
-			a.toPeer[m.To] = counter
-		} else {
-			a.toGroup[m.Group] = counter
-		}
-	}
-	m.Life = a.spec.Life
-	m.N = a.number + 1
-	m.Seq = *counter + 1
-	return m, counter
+// A destination is a peer or a group.
+type destination struct {
+	peer  zyre.ID
+	group string
 }
 
 // whisper sends a message, and records it or that the peer has left.
 func (a *actor) whisper(to zyre.ID, c content) error {
-	m, counter := a.next(history.Message{To: to})
-	ctx, cancel := context.WithTimeout(context.Background(), sendTimeout)
-	defer cancel()
-	err := a.node.Whisper(ctx, to, m.Append(nil), c.append(nil, a.spec.Talk.Size))
-	a.sent(history.Whispered, &m, counter, err)
-	return err
+	return a.send(destination{peer: to}, c)
 }
 
 // shout sends a message to a group.
 func (a *actor) shout(group string) {
-	m, counter := a.next(history.Message{Group: group})
-	ctx, cancel := context.WithTimeout(context.Background(), sendTimeout)
-	defer cancel()
-	err := a.node.Shout(ctx, group, m.Append(nil), content{kind: sayWord}.append(nil, a.spec.Talk.Size))
-	a.sent(history.Shouted, &m, counter, err)
+	_ = a.send(destination{group: group}, content{kind: sayWord}) // only sent messages are recorded
 }
 
-// sent counts and records a message.
-func (a *actor) sent(kind history.Kind, m *history.Message, counter *uint64, err error) {
-	if err == nil {
-		a.number++
-		*counter++
+// send numbers, sends and records a message. If it cannot be sent, the next message gets the same numbers.
+func (a *actor) send(to destination, c content) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), sendTimeout)
+	defer cancel()
+	m := history.Message{Life: a.spec.Life, N: a.number + 1, Seq: a.sentTo[to] + 1, To: to.peer, Group: to.group}
+	frames := [][]byte{m.Append(nil), c.append(nil, a.spec.Talk.Size)}
+	kind := history.Whispered
+	if to.group == "" {
+		err = a.node.Whisper(ctx, to.peer, frames...)
+	} else {
+		kind = history.Shouted
+		err = a.node.Shout(ctx, to.group, frames...)
 	}
-	a.recordSend(kind, m, err)
+	switch {
+	case err == nil:
+		a.number++
+		a.sentTo[to]++
+		a.note(history.Record{Kind: kind, Peer: m.To, Group: m.Group, N: m.N, Seq: m.Seq})
+	case errors.Is(err, zyre.ErrUnknownPeer):
+		a.note(history.Record{Kind: history.Refused, Peer: m.To})
+	}
+	return err
 }

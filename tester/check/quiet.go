@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -60,15 +61,7 @@ type leaderView struct {
 
 // leads handles a LEADER event.
 func (s *Suite) leads(n *node, r *history.Record) {
-	i, found := slices.BinarySearchFunc(n.leader, r.Group, func(l leaderView, g string) int {
-		switch {
-		case l.group < g:
-			return -1
-		case l.group > g:
-			return 1
-		}
-		return 0
-	})
+	i, found := slices.BinarySearchFunc(n.leader, r.Group, func(l leaderView, g string) int { return cmp.Compare(l.group, g) })
 	if found {
 		n.leader[i].id = r.Peer
 	} else {

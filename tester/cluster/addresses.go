@@ -18,11 +18,11 @@ func addressScenarios() []Scenario {
 			About: "a host is on two networks and has a docker0 interface; each of its HELLOs must advertise its address in the receiver's subnet",
 		},
 		{
-			Name: "alias-address", Takes: 65 * time.Second, play: aliasAddress,
+			Name: "alias-address", Takes: 65 * time.Second, play: connected(aliasAddress),
 			About: "a host gets a second address on its interface; no node reports EXIT within a minute",
 		},
 		{
-			Name: "renumber", Quick: true, Takes: 6 * time.Second, play: renumber,
+			Name: "renumber", Quick: true, Takes: 6 * time.Second, play: connected(renumber),
 			About: "a host's address changes; within 3 s all nodes can reach it, including a new one, and no node reports EXIT",
 		},
 		{
@@ -86,13 +86,8 @@ func within(endpoint string, subnet netip.Prefix) error {
 	return nil
 }
 
-func aliasAddress(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	from := s.now()
-	if err := hosts[0].AddAddr(ctx, eth, netip.MustParsePrefix("10.1.0.201/24")); err != nil {
+func aliasAddress(ctx context.Context, s *testbed, from time.Duration) error {
+	if err := s.all[0].AddAddr(ctx, eth, netip.MustParsePrefix("10.1.0.201/24")); err != nil {
 		return err
 	}
 	if err := clock.Sleep(ctx, time.Minute); err != nil {
@@ -101,28 +96,19 @@ func aliasAddress(ctx context.Context, s *testbed) error {
 	if err := s.noExit(from); err != nil {
 		return err
 	}
-	_, err = s.reachAll(ctx, recoveryTimeout, hosts...)
+	_, err := s.reachAll(ctx, recoveryTimeout, s.all...)
 	return err
 }
 
-func renumber(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
+func renumber(ctx context.Context, s *testbed, from time.Duration) error {
+	first, last := s.all[0], s.all[len(s.all)-1]
+	if err := first.renumber(ctx, 101); err != nil {
 		return err
 	}
-	last := hosts[len(hosts)-1]
-	began := s.now()
-	old, now := hosts[0].addr, netip.MustParsePrefix("10.1.0.101/24")
-	if err := hosts[0].Renumber(ctx, eth, old, now); err != nil {
+	if err := s.recovered(ctx); err != nil {
 		return err
 	}
-	hosts[0].addr = now
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	if err != nil {
-		return err
-	}
-	s.took("all reached after", took)
-	if err := s.noExit(began); err != nil {
+	if err := s.noExit(from); err != nil {
 		return err
 	}
 	// A new peer only knows the new address.
@@ -132,7 +118,7 @@ func renumber(ctx context.Context, s *testbed) error {
 	if err := s.relaunch(ctx, last, true); err != nil {
 		return err
 	}
-	took, err = s.reach(ctx, recoveryTimeout, hosts[0], last)
+	took, err := s.reach(ctx, recoveryTimeout, first, last)
 	s.took("a new node reached after", took)
 	return err
 }
@@ -154,7 +140,5 @@ func lateNetwork(ctx context.Context, s *testbed) error {
 	if err := hosts[0].Up(ctx, eth); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	return err
+	return s.recovered(ctx)
 }

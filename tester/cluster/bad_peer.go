@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
@@ -33,7 +34,7 @@ func badPeerScenarios() []Scenario {
 			About: "a host accepts connections but never reads, and sends all others only half a HELLO; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
 				return withBadPeer(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
-					return bad.waste(ctx)
+					return bad.waste(ctx), nil
 				})
 			},
 		},
@@ -94,32 +95,19 @@ func (s *testbed) recover(ctx context.Context) error {
 	if err := s.lab.MendAll(ctx); err != nil {
 		return err
 	}
-	var nodes []*host
-	for _, h := range s.all {
-		if h.running {
-			nodes = append(nodes, h)
-		}
-	}
-	took, err := s.reachAll(ctx, recoveryTimeout, nodes...)
-	s.took("all reached after", took)
-	return err
+	return s.recovered(ctx)
 }
 
 // checkLatency measures the healthy hosts again, and compares the result with the latency
 // before.
 func (s *testbed) checkLatency(ctx context.Context, before time.Duration, good []*host) error {
 	from := s.now()
-	type heard struct {
-		list []impostor.Heard
-		err  error
-	}
-	beaconResults := make(chan heard, 1)
-	go func() {
-		list, err := good[1].beacons(ctx, 6*time.Second)
-		beaconResults <- heard{list, err}
-	}()
+	var heard []impostor.Heard
+	var beaconErr error
+	var listening sync.WaitGroup
+	listening.Go(func() { heard, beaconErr = good[1].beacons(ctx, 6*time.Second) })
 	with, err := s.bestLatency(ctx, good[0], good[1], max(2*before, latencyFloor))
-	h := <-beaconResults
+	listening.Wait()
 	if err != nil {
 		return err
 	}
@@ -128,10 +116,10 @@ func (s *testbed) checkLatency(ctx context.Context, before time.Duration, good [
 	if with > max(2*before, latencyFloor) {
 		return fmt.Errorf("the p99 round trip of a whisper rose from %v to %v: expected at most twice the baseline, or %v", before, with, latencyFloor)
 	}
-	if h.err != nil {
-		return h.err
+	if beaconErr != nil {
+		return beaconErr
 	}
-	if err := s.checkBeacons(h.list, good); err != nil {
+	if err := s.checkBeacons(heard, good); err != nil {
 		return err
 	}
 	return s.noExitAmong(from, good...)

@@ -2,17 +2,20 @@ package cluster
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
 // chaosScenarios combine all faults.
 func chaosScenarios() []Scenario {
 	chaosOf := func(length time.Duration) func(context.Context, *testbed) error {
-		return func(ctx context.Context, s *testbed) error { return chaos(ctx, s, length) }
+		return connected(func(ctx context.Context, s *testbed, _ time.Duration) error { return chaos(ctx, s, length) })
 	}
 	return []Scenario{
 		{
@@ -28,15 +31,11 @@ func chaosScenarios() []Scenario {
 
 // chaos repeatedly injects a fault at a random host, and finally clears all faults.
 func chaos(ctx context.Context, s *testbed, length time.Duration) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
 	rng := rand.New(rand.NewPCG(s.cfg.Seed, 1))
 	over := time.Now().Add(length)
 	asleep := map[*host]bool{}
 	for time.Now().Before(over) {
-		h := hosts[rng.IntN(len(hosts))]
+		h := s.all[rng.IntN(len(s.all))]
 		if err := s.randomFault(ctx, h, rng.IntN(7), asleep); err != nil {
 			return err
 		}
@@ -44,19 +43,10 @@ func chaos(ctx context.Context, s *testbed, length time.Duration) error {
 			return err
 		}
 	}
-	for _, h := range hosts {
-		if asleep[h] {
-			if err := h.proc.Wake(); err != nil {
-				return err
-			}
-		}
-	}
-	if err := s.lab.MendAll(ctx); err != nil {
+	if err := signalAll(slices.Collect(maps.Keys(asleep)), (*actor.Process).Wake); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	return err
+	return s.recover(ctx)
 }
 
 // randomFault causes one of seven faults. A sleeping host is woken up instead.

@@ -73,29 +73,22 @@ func TestShortScenarios(t *testing.T) {
 func TestFailures(t *testing.T) {
 	long.Only(t)
 	cfg := three(t)
-	cut := Scenario{Name: "cut", play: func(ctx context.Context, s *testbed) error {
-		hosts, err := s.startAll(ctx)
-		if err != nil {
+	cut := Scenario{Name: "cut", play: connected(func(ctx context.Context, s *testbed, _ time.Duration) error {
+		if err := s.all[0].Cut(ctx, eth, netlab.Both); err != nil {
 			return err
 		}
-		if err := hosts[0].Cut(ctx, eth, netlab.Both); err != nil {
-			return err
-		}
-		_, err = s.reachAll(ctx, 500*time.Millisecond, hosts...)
+		_, err := s.reachAll(ctx, 500*time.Millisecond, s.all...)
 		return err
-	}}
+	})}
 	out, err := Play(t.Context(), cut, cfg)
 	if err != nil || out.OK() || !strings.Contains(out.Failed.Error(), "h1 got no answer from h2 to a whisper within 500ms") {
 		t.Errorf("%v, %+v", err, out)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	interrupted := Scenario{Name: "interrupted", play: func(ctx context.Context, s *testbed) error {
-		if _, err := s.startAll(ctx); err != nil {
-			return err
-		}
+	interrupted := Scenario{Name: "interrupted", play: connected(func(ctx context.Context, _ *testbed, _ time.Duration) error {
 		cancel()
 		return clock.Sleep(ctx, time.Hour)
-	}}
+	})}
 	if _, err := Play(ctx, interrupted, cfg); !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)
 	}

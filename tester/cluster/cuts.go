@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -36,7 +35,7 @@ func cutScenarios() []Scenario {
 				Quick: length == 5*time.Second,
 				Takes: length + 5*time.Second,
 				About: fmt.Sprintf("one host's %s packets are dropped for %v; the mesh recovers within 3 s", what, length),
-				play:  func(ctx context.Context, s *testbed) error { return cut(ctx, s, d, length) },
+				play:  connected(func(ctx context.Context, s *testbed, from time.Duration) error { return cut(ctx, s, from, d, length) }),
 			})
 		}
 	}
@@ -45,26 +44,20 @@ func cutScenarios() []Scenario {
 			Name:  fmt.Sprintf("cut-ipv4-%gs", length.Seconds()),
 			Takes: length + 5*time.Second,
 			About: fmt.Sprintf("like cut-both-%gs, but without IPv6, so there is no second address to try", length.Seconds()),
-			play: func(ctx context.Context, s *testbed) error {
-				s.ipv4Only = true
-				return cut(ctx, s, netlab.Both, length)
-			},
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error {
+				return cut(ctx, s, from, netlab.Both, length)
+			}, withoutIPv6),
 		})
 	}
 	all = append(all, linkScenarios()...)
 	return append(all, Scenario{
-		Name: "partition", Takes: 45 * time.Second, play: partition,
+		Name: "partition", Takes: 45 * time.Second, play: connected(partition),
 		About: "the network is partitioned for 38 s; each node reports EXIT for exactly the nodes on the other side; all reconnect within 3 s afterwards",
 	})
 }
 
-func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Duration) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	victim := hosts[0]
-	from := s.now()
+func cut(ctx context.Context, s *testbed, from time.Duration, d netlab.Direction, length time.Duration) error {
+	victim := s.all[0]
 	if err := victim.Cut(ctx, eth, d); err != nil {
 		return err
 	}
@@ -74,14 +67,11 @@ func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Durati
 	if err := victim.Mend(ctx, eth); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	if err != nil {
+	if err := s.recovered(ctx); err != nil {
 		return err
 	}
-	s.took("all reached after", took)
-	exits := s.exits(from)
 	s.noteExits(from)
-	for _, e := range exits {
+	for _, e := range s.exits(from) {
 		// An outage must not affect the other hosts. If it is shorter than the expiry timeout, no
 		// peer may exit.
 		if e.by != victim.place.ID && e.peer != victim.place.ID {
@@ -94,14 +84,9 @@ func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Durati
 	return nil
 }
 
-func partition(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	few, many := hosts[:len(hosts)/2], hosts[len(hosts)/2:]
-	from := s.now()
-	if err := s.split(ctx, few, many); err != nil {
+func partition(ctx context.Context, s *testbed, from time.Duration) error {
+	few, many := s.all[:len(s.all)/2], s.all[len(s.all)/2:]
+	if err := s.split(ctx); err != nil {
 		return err
 	}
 	if err := clock.Sleep(ctx, surelyExpired); err != nil {
@@ -121,24 +106,16 @@ func partition(ctx context.Context, s *testbed) error {
 	if want := 2 * len(few) * len(many); across != want {
 		return fmt.Errorf("%d EXIT events across the partition within %v: expected %d", across, surelyExpired, want)
 	}
-	if err := s.lab.MendAll(ctx); err != nil {
-		return err
-	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	return err
+	return s.recover(ctx)
 }
 
-// split partitions the network in two.
-func (s *testbed) split(ctx context.Context, few, many []*host) error {
-	for _, a := range few {
-		for _, b := range many {
-			if err := errors.Join(a.CutFrom(ctx, eth, b.Host, eth), b.CutFrom(ctx, eth, a.Host, eth)); err != nil {
-				return err
-			}
-		}
+// split partitions the network between the two halves of the hosts.
+func (s *testbed) split(ctx context.Context) error {
+	var all []*netlab.Host
+	for _, h := range s.all {
+		all = append(all, h.Host)
 	}
-	return nil
+	return s.lab.Split(ctx, eth, all[:len(all)/2], all[len(all)/2:])
 }
 
 // chattyApp makes the applications talk during faults, so that there are messages to

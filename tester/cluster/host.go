@@ -98,9 +98,6 @@ func (s *testbed) relaunch(ctx context.Context, h *host, as bool) error {
 	return nil
 }
 
-// sameHost reports whether a node of the host had that ID.
-func (s *testbed) sameHost(id string, h *host) bool { return h.ids[id] }
-
 // greeting returns the endpoint that the node on from advertises in a HELLO to an unknown peer on h.
 func (h *host) greeting(ctx context.Context, from *host) (string, error) {
 	var all []impostor.Greeting
@@ -124,7 +121,7 @@ func (h *host) beacons(ctx context.Context, length time.Duration) ([]impostor.He
 }
 
 // waste starts an impostor on h that wastes connections, until end is called.
-func (h *host) waste(ctx context.Context) (end func() error, err error) {
+func (h *host) waste(ctx context.Context) (end func() error) {
 	ctx, stop := context.WithCancel(ctx)
 	done := make(chan error, 1)
 	go func() {
@@ -135,5 +132,5 @@ func (h *host) waste(ctx context.Context) (end func() error, err error) {
 		}
 		done <- err
 	}()
-	return func() error { stop(); return <-done }, nil
+	return func() error { stop(); return <-done }
 }

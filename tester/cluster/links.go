@@ -26,19 +26,14 @@ func linkScenarios() []Scenario {
 			Quick: length == 5*time.Second,
 			Takes: length + 5*time.Second,
 			About: fmt.Sprintf("an interface is down for %v; %s; the mesh recovers within 3 s", length, given),
-			play:  func(ctx context.Context, s *testbed) error { return linkDown(ctx, s, length) },
+			play:  connected(func(ctx context.Context, s *testbed, from time.Duration) error { return linkDown(ctx, s, from, length) }),
 		})
 	}
 	return all
 }
 
-func linkDown(ctx context.Context, s *testbed, length time.Duration) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	victim := hosts[0]
-	from := s.now()
+func linkDown(ctx context.Context, s *testbed, from, length time.Duration) error {
+	victim := s.all[0]
 	if err := victim.Down(ctx, eth); err != nil {
 		return err
 	}
@@ -48,8 +43,7 @@ func linkDown(ctx context.Context, s *testbed, length time.Duration) error {
 	if err := victim.Up(ctx, eth); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
+	err := s.recovered(ctx)
 	s.noteExits(from)
 	if err != nil {
 		return err

@@ -4,16 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 )
 
 // mapScenarios test a shared map that all nodes write to.
 func mapScenarios() []Scenario {
 	mapOf := func(writing, split time.Duration) func(context.Context, *testbed) error {
-		return func(ctx context.Context, s *testbed) error { return sharedMap(ctx, s, writing, split) }
+		return connected(func(ctx context.Context, s *testbed, _ time.Duration) error { return sharedMap(ctx, s, writing, split) }, withoutTalk)
 	}
 	return []Scenario{
 		{
@@ -31,39 +33,25 @@ func mapScenarios() []Scenario {
 const agreeTimeout = 10 * time.Second
 
 func sharedMap(ctx context.Context, s *testbed, writing, split time.Duration) error {
-	s.talk = actor.Talk{}
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	type written struct {
-		n   int
-		err error
-	}
-	all := make(chan written, len(hosts))
-	for _, h := range hosts {
-		go func() {
-			var w written
-			w.err = h.proc.Do(ctx, actor.Ask{Do: actor.Write, Name: h.spec.Name, Gap: 10 * time.Millisecond, Within: writing}, &w.n)
-			all <- w
-		}()
-	}
-	err = clock.Sleep(ctx, (writing-split)/3)
+	var writes atomic.Int64
+	written := make(chan error, 1)
+	go func() {
+		written <- together.Each(s.all, func(h *host) error {
+			var n int64
+			err := h.proc.Do(ctx, actor.Ask{Do: actor.Write, Name: h.spec.Name, Gap: 10 * time.Millisecond, Within: writing}, &n)
+			writes.Add(n)
+			return err
+		})
+	}()
+	err := clock.Sleep(ctx, (writing-split)/3)
 	if err == nil {
-		err = s.split(ctx, hosts[:len(hosts)/2], hosts[len(hosts)/2:])
+		err = s.split(ctx)
 	}
-	err = errors.Join(err, clock.Sleep(ctx, split), s.lab.MendAll(ctx))
-	writes := 0
-	for range hosts {
-		w := <-all
-		writes = writes + w.n
-		err = errors.Join(err, w.err)
-	}
-	if err != nil {
+	if err := errors.Join(err, clock.Sleep(ctx, split), s.lab.MendAll(ctx), <-written); err != nil {
 		return err
 	}
-	s.note("writes", fmt.Sprint(writes))
-	return s.agree(ctx, hosts)
+	s.note("writes", fmt.Sprint(writes.Load()))
+	return s.agree(ctx, s.all)
 }
 
 // agree waits until the maps of all hosts have converged.

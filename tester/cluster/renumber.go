@@ -11,10 +11,10 @@ import (
 // moveScenarios test hosts whose addresses change while they talk. They have no IPv6, so there is no second
 // address to use.
 func moveScenarios() []Scenario {
-	move := func(name, about string, quick bool, play func(context.Context, *testbed, []*host) error) Scenario {
+	move := func(name, about string, quick bool, play func(context.Context, []*host) error) Scenario {
 		return Scenario{
 			Name: name, Quick: quick, Takes: 7 * time.Second, About: about + "; within 3 s all nodes can reach each other, and none reports EXIT",
-			play: func(ctx context.Context, s *testbed) error { return moved(ctx, s, play) },
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error { return moved(ctx, s, from, play) }, withoutIPv6),
 		}
 	}
 	return []Scenario{
@@ -27,21 +27,13 @@ func moveScenarios() []Scenario {
 
 // moved runs a scenario that ends with all hosts on the network, and checks that all
 // sessions continue.
-func moved(ctx context.Context, s *testbed, play func(context.Context, *testbed, []*host) error) error {
-	s.ipv4Only = true
-	hosts, err := s.startAll(ctx)
-	if err != nil {
+func moved(ctx context.Context, s *testbed, from time.Duration, play func(context.Context, []*host) error) error {
+	if err := play(ctx, s.all); err != nil {
 		return err
 	}
-	from := s.now()
-	if err := play(ctx, s, hosts); err != nil {
+	if err := s.recovered(ctx); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	if err != nil {
-		return err
-	}
-	s.took("all reached after", took)
 	// Problems that no node has noticed yet show as silence: a PING is sent after 5 s.
 	if err := clock.Sleep(ctx, 2*time.Second); err != nil {
 		return err
@@ -57,11 +49,11 @@ func (h *host) renumber(ctx context.Context, last byte) error {
 	return h.Renumber(ctx, eth, old, now)
 }
 
-func renumberOne(ctx context.Context, _ *testbed, hosts []*host) error {
+func renumberOne(ctx context.Context, hosts []*host) error {
 	return hosts[0].renumber(ctx, 101)
 }
 
-func renumberGap(ctx context.Context, s *testbed, hosts []*host) error {
+func renumberGap(ctx context.Context, hosts []*host) error {
 	if err := hosts[0].DelAddr(ctx, eth, hosts[0].addr); err != nil {
 		return err
 	}
@@ -72,7 +64,7 @@ func renumberGap(ctx context.Context, s *testbed, hosts []*host) error {
 	return hosts[0].AddAddr(ctx, eth, hosts[0].addr)
 }
 
-func renumberBack(ctx context.Context, s *testbed, hosts []*host) error {
+func renumberBack(ctx context.Context, hosts []*host) error {
 	if err := hosts[0].renumber(ctx, 101); err != nil {
 		return err
 	}
@@ -82,7 +74,7 @@ func renumberBack(ctx context.Context, s *testbed, hosts []*host) error {
 	return hosts[0].renumber(ctx, 1)
 }
 
-func renumberAll(ctx context.Context, _ *testbed, hosts []*host) error {
+func renumberAll(ctx context.Context, hosts []*host) error {
 	for i, h := range hosts {
 		if err := h.renumber(ctx, byte(101+i)); err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 )
 
 // restartScenarios test nodes that restart quickly.
@@ -17,29 +18,37 @@ func restartScenarios() []Scenario {
 		{
 			Name: "restart-storm", Takes: 25 * time.Second,
 			About: "a node stops gracefully and restarts with the same ID, 100 times at intervals of 50 ms; every other node reports exactly 100 ENTER and 100 EXIT",
-			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 100, false, stopped) },
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error {
+				return restartStorm(ctx, s, from, 100, false, stopped)
+			}),
 		},
 		{
 			Name: "restart-new", Quick: true, Takes: 8 * time.Second,
 			About: "a node stops gracefully and restarts with a new ID on the same port, 20 times at intervals of 50 ms; every other node reports exactly 20 ENTER and 20 EXIT",
-			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, true, stopped) },
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error {
+				return restartStorm(ctx, s, from, 20, true, stopped)
+			}),
 		},
 		{
 			Name: "kill-storm", Quick: true, Takes: 12 * time.Second,
 			About: "a node's process is killed (kill -9) and restarts with the same ID and port, 20 times; every other node reports exactly 20 ENTER and 20 EXIT",
-			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, false, killed) },
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error {
+				return restartStorm(ctx, s, from, 20, false, killed)
+			}),
 		},
 		{
 			Name: "kill-new", Takes: 12 * time.Second,
 			About: "a node's process is killed and restarts with a new ID on the same port, 20 times; every other node reports exactly 20 ENTER and 20 EXIT",
-			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, true, killed) },
+			play: connected(func(ctx context.Context, s *testbed, from time.Duration) error {
+				return restartStorm(ctx, s, from, 20, true, killed)
+			}),
 		},
 		{
-			Name: "polite-stop", Quick: true, Takes: 3 * time.Second, play: gracefulStop,
+			Name: "polite-stop", Quick: true, Takes: 3 * time.Second, play: connected(gracefulStop),
 			About: "a node stops gracefully; all others report EXIT with reason goodbye within 100 ms",
 		},
 		{
-			Name: "crash", Quick: true, Takes: 4 * time.Second, play: crash,
+			Name: "crash", Quick: true, Takes: 4 * time.Second, play: connected(crash),
 			About: "a node's process is killed; all others report EXIT with reason refused within a second",
 		},
 	}
@@ -72,13 +81,8 @@ func killed(ctx context.Context, s *testbed, h *host) error {
 }
 
 // restartStorm stops and restarts a node a number of times.
-func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFunc) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	restarting, others := hosts[0], hosts[1:]
-	from := s.now()
+func restartStorm(ctx context.Context, s *testbed, from time.Duration, times int, as bool, end endFunc) error {
+	restarting, others := s.all[0], s.all[1:]
 	for range times {
 		if err := end(ctx, s, restarting); err != nil {
 			return err
@@ -93,16 +97,16 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 			return err
 		}
 		// Keep each run alive until every other node has seen it.
-		if _, err := s.reachAll(ctx, recoveryTimeout, hosts...); err != nil {
+		if _, err := s.reachAll(ctx, recoveryTimeout, s.all...); err != nil {
 			return err
 		}
 	}
 	enters, exits := 0, 0
 	for _, e := range s.observationsOf(from, history.Enter, history.Exit) {
 		switch {
-		case e.by == restarting.place.ID || s.sameHost(e.by, restarting):
+		case restarting.ids[e.by]:
 			continue
-		case !s.sameHost(e.peer, restarting):
+		case !restarting.ids[e.peer]:
 			return fmt.Errorf("%s, although neither was restarted", s.describe(e))
 		case e.kind == history.Enter:
 			enters++
@@ -117,34 +121,24 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 	return nil
 }
 
-func gracefulStop(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	from := s.now()
-	if err := stopped(ctx, s, hosts[0]); err != nil {
-		return err
-	}
-	return s.gone(ctx, hosts[0], hosts[1:], from, "goodbye", stopTimeout)
+func gracefulStop(ctx context.Context, s *testbed, from time.Duration) error {
+	return s.gone(ctx, stopped, from, "goodbye", stopTimeout)
 }
 
-func crash(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	from := s.now()
-	if err := killed(ctx, s, hosts[0]); err != nil {
-		return err
-	}
-	return s.gone(ctx, hosts[0], hosts[1:], from, "refused", crashTimeout)
+func crash(ctx context.Context, s *testbed, from time.Duration) error {
+	return s.gone(ctx, killed, from, "refused", crashTimeout)
 }
 
-// gone checks that the others have reported the EXIT of a host in time.
-func (s *testbed) gone(ctx context.Context, h *host, others []*host, from time.Duration, reason string, within time.Duration) error {
-	exits, err := s.awaitObservations(ctx, from, len(others), 2*crashTimeout, func(e observation) bool {
-		return e.kind == history.Exit && e.peer == h.place.ID
+// gone ends the first node, and checks that the others report its EXIT in time.
+func (s *testbed) gone(ctx context.Context, end endFunc, from time.Duration, reason string, within time.Duration) error {
+	h, others := s.all[0], s.all[1:]
+	if err := end(ctx, s, h); err != nil {
+		return err
+	}
+	var exits []observation
+	err := poll.Within(ctx, 2*crashTimeout, 10*time.Millisecond, func() bool {
+		exits = s.watch.since(from, func(e observation) bool { return e.kind == history.Exit && e.peer == h.place.ID })
+		return len(exits) >= len(others)
 	})
 	if err != nil {
 		return fmt.Errorf("only %d of %d hosts reported EXIT: %w", len(exits), len(others), err)

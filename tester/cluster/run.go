@@ -9,12 +9,12 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -97,7 +97,7 @@ func Play(ctx context.Context, sc Scenario, cfg Config) (out Outcome, err error)
 
 func newTestbed(cfg *Config, lab *netlab.Lab, name string, file *trace.Writer) *testbed {
 	s := &testbed{
-		cfg: cfg, n: cfg.Hosts, lab: lab, talk: chattyApp, watch: newObservations(),
+		cfg: cfg, n: cfg.Hosts, lab: lab, talk: chattyApp, watch: new(observations),
 		rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
 	}
 	s.ledger = ledger.New(ledger.Config{Trace: file, Seen: s.watch.add, Violated: func(line string) {
@@ -130,16 +130,13 @@ const quiesceTimeout = 30 * time.Second
 
 // leave stops all processes gracefully and at the same time.
 func (s *testbed) leave() error {
-	errs := make([]error, len(s.all))
-	var ending sync.WaitGroup
-	for i, h := range s.all {
-		if h.proc != nil {
-			_ = h.proc.Wake() // a sleeping process cannot end
-			ending.Go(func() { errs[i] = h.proc.End(endTimeout) })
+	return together.Each(s.all, func(h *host) error {
+		if h.proc == nil {
+			return nil
 		}
-	}
-	ending.Wait()
-	return errors.Join(errs...)
+		_ = h.proc.Wake() // a sleeping process cannot end
+		return h.proc.End(endTimeout)
+	})
 }
 
 // withoutInterfaces removes the variables that choose interfaces from an environment.

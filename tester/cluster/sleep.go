@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -15,47 +16,43 @@ import (
 func sleepScenarios() []Scenario {
 	return []Scenario{
 		{
-			Name: "suspend", Quick: true, Takes: 25 * time.Second, play: suspendShort,
+			Name: "suspend", Quick: true, Takes: 25 * time.Second, play: connected(suspendShort),
 			About: "a host's process is suspended for 20 s (SIGSTOP); no node reports EXIT, and all can reach it within 3 s after it resumes",
 		},
 		{
-			Name: "suspend-long", Takes: 45 * time.Second, play: suspendLong,
+			Name: "suspend-long", Takes: 45 * time.Second, play: connected(suspendLong),
 			About: "a host's process is suspended for 38 s; all others report EXIT with reason expired, and reconnect within 3 s after it resumes",
 		},
 		{
-			Name: "idle", Takes: 2*time.Minute + 5*time.Second, play: idle,
+			Name: "idle", Takes: 2*time.Minute + 5*time.Second, play: connected(idle, withoutTalk),
 			About: "no application sends anything for two minutes; no node reports EVASIVE or EXIT, or sends a peer more than one PING per evasive interval",
 		},
 		{
-			Name: "loss", Quick: true, Takes: 35 * time.Second, play: loss,
+			Name: "loss", Quick: true, Takes: 35 * time.Second, play: connected(loss),
 			About: "5 % of packets are lost for 30 s; no node reports EXIT, and no message is missing",
 		},
 		{
-			Name: "deaf-application", Takes: 15 * time.Second, play: stalledApplication,
+			Name: "deaf-application", Takes: 15 * time.Second, play: connected(stalledApplication),
 			About: "an application doesn't call Recv for 10 s while all others send; no node reports EXIT, and the application then gets all messages",
 		},
 	}
 }
 
-func suspendShort(ctx context.Context, s *testbed) error {
-	hosts, from, err := suspend(ctx, s, 20*time.Second)
-	if err != nil {
+func suspendShort(ctx context.Context, s *testbed, from time.Duration) error {
+	if err := s.all[0].suspend(ctx, 20*time.Second); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	if err != nil {
+	if err := s.recovered(ctx); err != nil {
 		return err
 	}
 	return s.noExit(from)
 }
 
-func suspendLong(ctx context.Context, s *testbed) error {
-	hosts, from, err := suspend(ctx, s, surelyExpired)
-	if err != nil {
+func suspendLong(ctx context.Context, s *testbed, from time.Duration) error {
+	if err := s.all[0].suspend(ctx, surelyExpired); err != nil {
 		return err
 	}
-	sleeper := hosts[0].place.ID
+	sleeper := s.all[0].place.ID
 	gone := 0
 	for _, e := range s.exits(from) {
 		switch {
@@ -68,38 +65,22 @@ func suspendLong(ctx context.Context, s *testbed) error {
 			gone++
 		}
 	}
-	if want := len(hosts) - 1; gone != want {
+	if want := len(s.all) - 1; gone != want {
 		return fmt.Errorf("only %d of %d hosts reported EXIT for the suspended host", gone, want)
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	return err
+	return s.recovered(ctx)
 }
 
-// suspend stops the process of the first host for a time.
-func suspend(ctx context.Context, s *testbed, length time.Duration) (hosts []*host, from time.Duration, err error) {
-	hosts, err = s.startAll(ctx)
-	if err != nil {
-		return nil, 0, err
-	}
-	from = s.now()
-	if err := hosts[0].proc.Suspend(); err != nil {
-		return nil, 0, err
-	}
-	err = clock.Sleep(ctx, length)
-	if woken := hosts[0].proc.Wake(); err == nil {
-		err = woken
-	}
-	return hosts, from, err
-}
-
-func idle(ctx context.Context, s *testbed) error {
-	s.talk = actor.Talk{}
-	hosts, err := s.startAll(ctx)
-	if err != nil {
+// suspend stops the process of a host for a time.
+func (h *host) suspend(ctx context.Context, length time.Duration) error {
+	if err := h.proc.Suspend(); err != nil {
 		return err
 	}
-	from := s.now()
+	return cmp.Or(clock.Sleep(ctx, length), h.proc.Wake())
+}
+
+func idle(ctx context.Context, s *testbed, from time.Duration) error {
+	hosts := s.all
 	before, err := s.sent(ctx, hosts)
 	if err != nil {
 		return err
@@ -144,12 +125,7 @@ func (s *testbed) sent(ctx context.Context, hosts []*host) (n uint64, err error)
 	return n, nil
 }
 
-func loss(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	from := s.now()
+func loss(ctx context.Context, s *testbed, from time.Duration) error {
 	if err := s.lab.Lose(ctx, 50); err != nil {
 		return err
 	}
@@ -159,20 +135,11 @@ func loss(ctx context.Context, s *testbed) error {
 	if err := s.noExit(from); err != nil {
 		return err
 	}
-	if err := s.lab.Lose(ctx, 0); err != nil {
-		return err
-	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	return err
+	return s.recover(ctx)
 }
 
-func stalledApplication(ctx context.Context, s *testbed) error {
-	hosts, err := s.startAll(ctx)
-	if err != nil {
-		return err
-	}
-	from, deaf := s.now(), hosts[0]
+func stalledApplication(ctx context.Context, s *testbed, from time.Duration) error {
+	deaf := s.all[0]
 	if err := deaf.proc.Do(ctx, actor.Ask{Do: actor.Pause, Name: deaf.spec.Name}, nil); err != nil {
 		return err
 	}
@@ -182,9 +149,7 @@ func stalledApplication(ctx context.Context, s *testbed) error {
 	if err := deaf.proc.Do(ctx, actor.Ask{Do: actor.Resume, Name: deaf.spec.Name}, nil); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
-	s.took("all reached after", took)
-	if err != nil {
+	if err := s.recovered(ctx); err != nil {
 		return err
 	}
 	return s.noExit(from)

@@ -2,16 +2,16 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
-	"sync"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -61,17 +61,36 @@ func (s *testbed) hosts(ctx context.Context, n int) ([]*host, error) {
 	return s.all, nil
 }
 
-// startAll returns all hosts with their nodes, after these have connected.
-func (s *testbed) startAll(ctx context.Context) ([]*host, error) {
-	hosts, err := s.hosts(ctx, s.n)
-	if err != nil {
-		return nil, err
+// connected returns a scenario that starts all hosts and their nodes, and calls play when these have connected. from is
+// the time of that call. The options run first.
+func connected(play func(ctx context.Context, s *testbed, from time.Duration) error, options ...func(*testbed)) func(context.Context, *testbed) error {
+	return func(ctx context.Context, s *testbed) error {
+		for _, set := range options {
+			set(s)
+		}
+		if _, err := s.hosts(ctx, s.n); err != nil {
+			return err
+		}
+		if err := s.launchAll(ctx, s.all...); err != nil {
+			return err
+		}
+		if _, err := s.reachAll(ctx, connectTimeout, s.all...); err != nil {
+			return err
+		}
+		return play(ctx, s, s.now())
 	}
-	if err := s.launchAll(ctx, hosts...); err != nil {
-		return nil, err
-	}
-	_, err = s.reachAll(ctx, connectTimeout, hosts...)
-	return hosts, err
+}
+
+// The options of connected.
+func withoutIPv6(s *testbed) { s.ipv4Only = true }
+func withoutTalk(s *testbed) { s.talk = actor.Talk{} }
+
+// recovered waits until all running nodes have reconnected after a fault, and notes how long that took.
+func (s *testbed) recovered(ctx context.Context) error {
+	running := slices.DeleteFunc(slices.Clone(s.all), func(h *host) bool { return !h.running })
+	took, err := s.reachAll(ctx, recoveryTimeout, running...)
+	s.took("all reached after", took)
+	return err
 }
 
 // reach waits until b answers a whisper of a.
@@ -88,18 +107,16 @@ func (s *testbed) reach(ctx context.Context, within time.Duration, a, b *host) (
 // how long that took.
 func (s *testbed) reachAll(ctx context.Context, within time.Duration, hosts ...*host) (time.Duration, error) {
 	began := time.Now()
-	var pairs sync.WaitGroup
-	errs := make([]error, len(hosts)*len(hosts))
-	for i, a := range hosts {
-		for k, b := range hosts {
-			if i != k {
-				pairs.Go(func() { _, errs[i*len(hosts)+k] = s.reach(ctx, within, a, b) })
+	err := together.Each(hosts, func(a *host) error {
+		return together.Each(hosts, func(b *host) (err error) {
+			if a != b {
+				_, err = s.reach(ctx, within, a, b)
 			}
-		}
-	}
-	pairs.Wait()
+			return err
+		})
+	})
 	took := time.Since(began)
-	if err := errors.Join(errs...); err != nil {
+	if err != nil {
 		return took, err
 	}
 	for _, a := range hosts {

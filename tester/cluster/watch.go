@@ -1,10 +1,11 @@
 package cluster
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,12 +23,9 @@ type observation struct {
 
 // observations collects the events ENTER, EXIT, EVASIVE and SILENT of all nodes.
 type observations struct {
-	mu      sync.Mutex
-	list    []observation // guarded by mu
-	changed chan struct{} // guarded by mu; closed and replaced by every observation
+	mu   sync.Mutex
+	list []observation // guarded by mu
 }
-
-func newObservations() *observations { return &observations{changed: make(chan struct{})} }
 
 func (w *observations) add(r *history.Record) {
 	switch r.Kind {
@@ -38,12 +36,10 @@ func (w *observations) add(r *history.Record) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = append(w.list, observation{r.At, r.Node.String(), r.Kind, r.Peer.String(), r.Reason})
-	close(w.changed)
-	w.changed = make(chan struct{})
 }
 
 // since returns the observations from a time on.
-func (w *observations) since(from time.Duration, match func(observation) bool) ([]observation, <-chan struct{}) {
+func (w *observations) since(from time.Duration, match func(observation) bool) []observation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var found []observation
@@ -52,12 +48,12 @@ func (w *observations) since(from time.Duration, match func(observation) bool) (
 			found = append(found, e)
 		}
 	}
-	return found, w.changed
+	return found
 }
 
 // observationsOf returns the observations of some kinds from a time on, in order.
 func (s *testbed) observationsOf(from time.Duration, kinds ...history.Kind) []observation {
-	found, _ := s.watch.since(from, func(e observation) bool { return slices.Contains(kinds, e.kind) })
+	found := s.watch.since(from, func(e observation) bool { return slices.Contains(kinds, e.kind) })
 	slices.SortStableFunc(found, func(a, b observation) int { return int(a.at - b.at) })
 	return found
 }
@@ -72,16 +68,11 @@ func (s *testbed) noteExits(from time.Duration) {
 	for _, e := range s.exits(from) {
 		reasons[e.reason]++
 	}
-	text := "none"
-	for i, reason := range slices.Sorted(maps.Keys(reasons)) {
-		if i == 0 {
-			text = ""
-		} else {
-			text += ", "
-		}
-		text += fmt.Sprintf("%d %s", reasons[reason], reason)
+	var counts []string
+	for _, reason := range slices.Sorted(maps.Keys(reasons)) {
+		counts = append(counts, fmt.Sprintf("%d %s", reasons[reason], reason))
 	}
-	s.note("EXIT events", text)
+	s.note("EXIT events", cmp.Or(strings.Join(counts, ", "), "none"))
 }
 
 // noExit returns an error if a peer exited.
@@ -102,25 +93,6 @@ func (s *testbed) noExitAmong(from time.Duration, hosts ...*host) error {
 		}
 	}
 	return nil
-}
-
-// awaitObservations waits for a number of observations.
-func (s *testbed) awaitObservations(ctx context.Context, from time.Duration, n int, within time.Duration, match func(observation) bool) ([]observation, error) {
-	late := time.NewTimer(within)
-	defer late.Stop()
-	for {
-		found, updated := s.watch.since(from, match)
-		if len(found) >= n {
-			return found, nil
-		}
-		select {
-		case <-updated:
-		case <-late.C:
-			return found, fmt.Errorf("no further events within %v", within)
-		case <-ctx.Done():
-			return found, ctx.Err()
-		}
-	}
 }
 
 // describe returns an observation as a sentence.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -49,10 +50,8 @@ func ParseMessage(b []byte) (Message, error) {
 	default:
 		err4 = fmt.Errorf("it is neither a whisper nor a shout")
 	}
-	for _, err := range []error{err1, err2, err3, err4} {
-		if err != nil {
-			return Message{}, fmt.Errorf("history: %.40q is not a numbered message: %w", b, err)
-		}
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+		return Message{}, fmt.Errorf("history: %.40q is not a numbered message: %w", b, err)
 	}
 	return m, nil
 }

@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 )
 
 // Host is a virtual host, implemented as a network namespace.
@@ -68,24 +70,16 @@ func addAddr(iface string, addr netip.Prefix) string {
 
 // awaitUp waits until the kernel reports the link as up.
 func (h *Host) awaitUp(ctx context.Context, iface string) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		out, err := pipe(ctx, "", "ip", "-n", h.ns, "-br", "link", "show", iface)
-		if err != nil {
-			return err
-		}
-		if strings.Contains(out, " UP ") {
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return fmt.Errorf("netlab: interface %s did not come up: %w", iface, ctx.Err())
-		}
+	var err error
+	late := poll.Within(ctx, 5*time.Second, 10*time.Millisecond, func() bool {
+		var out string
+		out, err = pipe(ctx, "", "ip", "-n", h.ns, "-br", "link", "show", iface)
+		return err != nil || strings.Contains(out, " UP ")
+	})
+	if late != nil {
+		return fmt.Errorf("netlab: interface %s did not come up: %w", iface, late)
 	}
+	return err
 }
 
 // AddAddr adds an address to an interface.

@@ -49,7 +49,10 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 	}
 	a := &agent{cfg: cfg, log: cfg.Logger, secret: newSigner(cfg.Token, rand.Text()), last: map[zre.ID]uint64{}}
 	node := cfg.Node
-	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce)
+	node.Headers = map[string]string{}
+	maps.Copy(node.Headers, cfg.Node.Headers)
+	node.Headers[agentHeader] = cfg.Name
+	node.Headers[nonceHeader] = a.secret.nonce
 	node.Groups = append([]string{groupPrefix + cfg.Team}, node.Groups...)
 	var err error
 	a.node, err = zyre.Start(ctx, node)
@@ -67,15 +70,6 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 		a.handleEvent(&ev)
 	}
 	return nil
-}
-
-func withHeaders(h map[string]string, pairs ...string) map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, h)
-	for i := 0; i < len(pairs); i += 2 {
-		all[pairs[i]] = pairs[i+1]
-	}
-	return all
 }
 
 // agent is the state of Serve. Only its goroutine uses the fields.

@@ -212,19 +212,15 @@ func (h *agentHandle) item(number uint32, kind byte, body []byte) error {
 	return nil
 }
 
-// markLost ends the sources of a lost agent. Its nodes count as crashed.
-func (h *agentHandle) markLost(why string) {
+// end ends the sources of an agent, and its nodes count as crashed if they still run. why is the reason if the agent
+// is lost, and empty if it has sent everything.
+func (h *agentHandle) end(why string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.waiting == nil {
 		return
 	}
 	h.lost = why
-	h.endSources()
-}
-
-// endSources ends all sources of the agent. The caller must hold mu.
-func (h *agentHandle) endSources() {
 	for _, waits := range h.waiting {
 		close(waits)
 	}
@@ -232,13 +228,6 @@ func (h *agentHandle) endSources() {
 	for _, s := range h.sources {
 		s.End()
 	}
-}
-
-// finish ends the sources of an agent that has sent everything.
-func (h *agentHandle) finish() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.endSources()
 }
 
 // isPresent reports whether the agent is not lost.

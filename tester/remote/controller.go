@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/report"
 	"github.com/zyremesh/go-zyre/tester/tally"
@@ -88,7 +90,7 @@ func (c *controller) run(ctx context.Context) error {
 	listener.Go(func() { c.listen(listening) })
 	err = c.play(ctx)
 	for _, h := range c.agents {
-		h.finish()
+		h.end("")
 	}
 	leaving, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
 	defer cancel()
@@ -126,7 +128,7 @@ func (c *controller) listen(ctx context.Context) {
 				continue
 			}
 			if err := h.receive(ev.Frames); err != nil {
-				h.markLost(err.Error())
+				h.end(err.Error())
 			}
 		}
 	}
@@ -136,7 +138,7 @@ func (c *controller) add(h *agentHandle) {
 	c.mu.Lock()
 	c.found[h.id] = h
 	c.mu.Unlock()
-	c.changed()
+	clock.Wake(c.agentsChanged)
 }
 
 func (c *controller) exited(ev *zyre.Event) {
@@ -145,12 +147,10 @@ func (c *controller) exited(ev *zyre.Event) {
 	delete(c.found, ev.Peer)
 	c.mu.Unlock()
 	if h != nil {
-		h.markLost("EXIT, reason " + ev.Reason)
-		c.changed()
+		h.end("EXIT, reason " + ev.Reason)
+		clock.Wake(c.agentsChanged)
 	}
 }
-
-func (c *controller) changed() { clock.Wake(c.agentsChanged) }
 
 func (c *controller) progress(format string, args ...any) {
 	if c.cfg.Progress != nil {
@@ -195,8 +195,7 @@ func (c *controller) checkAgents() error {
 // claimAgents waits for enough agents, claims all that are connected by then, and measures their clocks.
 func (c *controller) claimAgents(ctx context.Context) error {
 	wait := cmp.Or(c.cfg.Wait, defaultWait)
-	late := time.NewTimer(wait)
-	defer late.Stop()
+	late := time.After(wait)
 	for {
 		team := c.team()
 		if len(team) >= c.plan.Agents {
@@ -204,7 +203,7 @@ func (c *controller) claimAgents(ctx context.Context) error {
 		}
 		select {
 		case <-c.agentsChanged:
-		case <-late.C:
+		case <-late:
 			err := fmt.Errorf("%w: found %d of %d agents of team %s within %v", ErrNoAgents, len(team), c.plan.Agents, c.cfg.Team, wait)
 			if isWeak(c.cfg.Token) {
 				err = fmt.Errorf("%w; without a token of at least %d bytes, agents accept connections only on loopback", err, MinToken)
@@ -220,12 +219,9 @@ func (c *controller) claimAgents(ctx context.Context) error {
 func (c *controller) team() []*agentHandle {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var all []*agentHandle
-	for _, h := range c.found {
-		all = append(all, h)
-	}
-	slices.SortFunc(all, func(a, b *agentHandle) int { return cmp.Or(strings.Compare(a.name, b.name), a.id.Compare(b.id)) })
-	return all
+	return slices.SortedFunc(maps.Values(c.found), func(a, b *agentHandle) int {
+		return cmp.Or(strings.Compare(a.name, b.name), a.id.Compare(b.id))
+	})
 }
 
 func (c *controller) claim(ctx context.Context, team []*agentHandle) error {
@@ -253,26 +249,19 @@ func (c *controller) claim(ctx context.Context, team []*agentHandle) error {
 func (c *controller) release(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout+endTimeout)
 	defer cancel()
-	return c.each(c.agents, func(h *agentHandle) error {
+	return each(c.agents, func(h *agentHandle) error {
 		return h.call(ctx, envelope{Kind: kindRelease}, nil, nil)
 	})
 }
 
-// each calls do concurrently for all connected agents. A lost agent is not an error: the report mentions it.
-func (c *controller) each(handles []*agentHandle, do func(*agentHandle) error) error {
-	errs := make([]error, len(handles))
-	var doing sync.WaitGroup
-	for i, h := range handles {
-		if h.isPresent() {
-			doing.Go(func() {
-				if err := do(h); !errors.Is(err, errLost) {
-					errs[i] = err
-				}
-			})
+// each calls do concurrently for some agents or nodes. A lost agent is not an error: the report mentions it.
+func each[T any](items []T, do func(T) error) error {
+	return together.Each(items, func(item T) error {
+		if err := do(item); !errors.Is(err, errLost) {
+			return err
 		}
-	}
-	doing.Wait()
-	return errors.Join(errs...)
+		return nil
+	})
 }
 
 // quiesce makes all applications quiet once all nodes have connected, and marks the time at which all guarantees must hold.
@@ -292,7 +281,7 @@ func (c *controller) quiesce(ctx context.Context) error {
 		}
 	}
 	c.progress("all nodes reconnected after %v", time.Since(began).Round(10*time.Millisecond))
-	err := c.eachNode(c.present(), func(p *testNode) error {
+	err := each(c.present(), func(p *testNode) error {
 		return p.ask(ctx, actor.Ask{Do: actor.Hush, Name: p.spec.Name})
 	})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/zre"
@@ -91,15 +92,6 @@ func (s signer) open(from, to zre.ID, frames [][]byte) (e envelope, body []byte,
 
 // IsName reports whether s is a valid agent name. The characters are restricted because the name
 // appears in node names, in plan patterns, and on terminals.
-func IsName(s string) bool {
-	for _, c := range s {
-		isLower := 'a' <= c && c <= 'z'
-		isUpper := 'A' <= c && c <= 'Z'
-		isDigit := '0' <= c && c <= '9'
-		isPunctuation := c == '-' || c == '_' || c == '.'
-		if !isLower && !isUpper && !isDigit && !isPunctuation {
-			return false
-		}
-	}
-	return s != "" && len(s) <= 64
-}
+func IsName(s string) bool { return agentName.MatchString(s) }
+
+var agentName = regexp.MustCompile(`^[\w.-]{1,64}$`)

@@ -3,7 +3,6 @@ package remote
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,7 +48,7 @@ func (c *controller) startNodes(ctx context.Context) error {
 	if len(c.nodes) < 2 {
 		return fmt.Errorf("the plan puts %d nodes on these agents, but at least 2 are required", len(c.nodes))
 	}
-	return c.each(c.agents, func(h *agentHandle) error {
+	return each(c.agents, func(h *agentHandle) error {
 		for _, p := range c.nodes {
 			if p.agent == h {
 				if err := c.start(ctx, p); err != nil {
@@ -93,21 +92,6 @@ func (c *controller) start(ctx context.Context, p *testNode) error {
 // present returns the nodes whose agents are connected.
 func (c *controller) present() []*testNode {
 	return slices.DeleteFunc(slices.Clone(c.nodes), func(p *testNode) bool { return !p.agent.isPresent() })
-}
-
-// eachNode calls do concurrently for some nodes. A lost agent is not an error.
-func (c *controller) eachNode(players []*testNode, do func(*testNode) error) error {
-	errs := make([]error, len(players))
-	var doing sync.WaitGroup
-	for i, p := range players {
-		doing.Go(func() {
-			if err := do(p); !errors.Is(err, errLost) {
-				errs[i] = err
-			}
-		})
-	}
-	doing.Wait()
-	return errors.Join(errs...)
 }
 
 // timedAction is the start or the end of a fault, with its time. It may still be running when the next one
@@ -179,7 +163,7 @@ func (c *controller) injectFault(a *actions, m plan.Moment) (undo func()) {
 	done := make(chan struct{})
 	a.begin(func() error {
 		defer close(done)
-		return c.eachNode(affected, func(p *testNode) error {
+		return each(affected, func(p *testNode) error {
 			return p.ask(a.ctx, actor.Ask{Do: word, Name: p.spec.Name})
 		})
 	})
@@ -223,7 +207,7 @@ func (c *controller) undo(a *actions, f *plan.Fault, affected []*testNode, done 
 	}
 	a.begin(func() error {
 		<-done
-		return c.eachNode(affected, func(p *testNode) error {
+		return each(affected, func(p *testNode) error {
 			defer func() {
 				c.mu.Lock()
 				defer c.mu.Unlock()

@@ -2,7 +2,6 @@ package swarm
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -132,16 +131,4 @@ func (s *swarm) nodeHosts() []*nodeHost {
 		}
 	}
 	return all
-}
-
-// end ends all homes at the same time.
-func (s *swarm) end() error {
-	all := s.nodeHosts()
-	errs := make([]error, len(all))
-	var ending sync.WaitGroup
-	for i, d := range all {
-		ending.Go(func() { errs[i] = d.end() })
-	}
-	ending.Wait()
-	return errors.Join(errs...)
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/internal/ledger"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
 )
@@ -77,7 +79,7 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 		err = s.run(ctx)
 	}
 	out := Outcome{Processes: s.processes(), Met: s.met}
-	err = errors.Join(err, s.end())
+	err = errors.Join(err, together.Each(s.nodeHosts(), (*nodeHost).end))
 	out.Result = s.ledger.Finish()
 	return out, err
 }
@@ -99,30 +101,26 @@ func (s *swarm) run(ctx context.Context) error {
 			return err
 		}
 	}
-	next := time.NewTimer(s.toggleInterval())
-	defer next.Stop()
-	over := time.NewTimer(s.cfg.Duration)
-	defer over.Stop()
-	progress := time.NewTicker(progressInterval)
-	defer progress.Stop()
-	for running := true; running; {
+	next := time.After(s.toggleInterval())
+	over := time.After(s.cfg.Duration)
+	progress := time.Tick(progressInterval)
+	for {
 		select {
-		case <-next.C:
+		case <-next:
 			if err := s.toggle(ctx); err != nil {
 				return err
 			}
-			next.Reset(s.toggleInterval())
-		case <-progress.C:
+			next = time.After(s.toggleInterval())
+		case <-progress:
 			if s.cfg.Progress != nil {
 				s.cfg.Progress(s.ledger.Now(), s.ledger.Moment())
 			}
-		case <-over.C:
-			running = false
+		case <-over:
+			return s.quiesce(ctx)
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
-	return s.quiesce(ctx)
 }
 
 func (s *swarm) toggleInterval() time.Duration {
@@ -141,10 +139,14 @@ func (s *swarm) quiesce(ctx context.Context) error {
 	}
 	began := time.Now()
 	want := len(s.slots) * (len(s.slots) - 1)
-	pairs, err := s.await(ctx, s.cfg.Settle, func(m tally.Moment) bool { return m.Pairs == want })
+	var pairs int
+	err := poll.Within(ctx, s.cfg.Settle, 20*time.Millisecond, func() bool {
+		pairs = s.ledger.Moment().Pairs
+		return pairs == want
+	})
 	s.met = time.Since(began)
 	if err != nil {
-		return fmt.Errorf("after %v without a change, only %d of %d pairs are connected: %w", s.cfg.Settle, pairs.Pairs, want, err)
+		return fmt.Errorf("after %v without a change, only %d of %d pairs are connected: %w", s.cfg.Settle, pairs, want, err)
 	}
 	for _, sl := range s.slots {
 		if err := s.ask(ctx, sl, actor.Ask{Do: actor.Hush, Name: sl.name}); err != nil {
@@ -156,28 +158,4 @@ func (s *swarm) quiesce(ctx context.Context) error {
 	}
 	s.ledger.Mark(history.Quiet, "")
 	return nil
-}
-
-// errLate is the error of await after a timeout.
-var errLate = errors.New("timed out")
-
-// await waits until the mesh is in the expected state.
-func (s *swarm) await(ctx context.Context, within time.Duration, wanted func(tally.Moment) bool) (tally.Moment, error) {
-	late := time.NewTimer(within)
-	defer late.Stop()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		m := s.ledger.Moment()
-		if wanted(m) {
-			return m, nil
-		}
-		select {
-		case <-tick.C:
-		case <-late.C:
-			return m, errLate
-		case <-ctx.Done():
-			return m, ctx.Err()
-		}
-	}
 }

@@ -6,12 +6,16 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 	"github.com/zyremesh/go-zyre/tester/internal/proxy"
+	"github.com/zyremesh/go-zyre/tester/internal/together"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -114,12 +118,8 @@ func (r *run) live(ctx context.Context) error {
 		m.work.Go(m.listen)
 		m.work.Go(func() { m.talk(rand.New(rand.NewPCG(r.cfg.Seed, uint64(i)+2))) })
 	}
-	over := time.NewTimer(r.cfg.Duration)
-	defer over.Stop()
-	select {
-	case <-over.C:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := clock.Sleep(ctx, r.cfg.Duration); err != nil {
+		return err
 	}
 	return r.settle(ctx)
 }
@@ -141,42 +141,26 @@ func (r *run) settle(ctx context.Context) error {
 		}
 		from.mu.Unlock()
 	}
-	late := time.NewTimer(r.cfg.Settle)
-	defer late.Stop()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		for p, number := range sent {
+	err := poll.Within(ctx, r.cfg.Settle, 20*time.Millisecond, func() bool {
+		maps.DeleteFunc(sent, func(p pair, number uint64) bool {
 			p.to.mu.Lock()
-			if p.to.heard[p.from.id] > number {
-				delete(sent, p)
-			}
-			p.to.mu.Unlock()
-		}
-		if len(sent) == 0 {
-			r.out.Met = time.Since(began)
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-late.C:
-			return fmt.Errorf("%v after the tampering, %d of %d pairs have not reconnected",
-				r.cfg.Settle, len(sent), r.cfg.Nodes*(r.cfg.Nodes-1))
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+			defer p.to.mu.Unlock()
+			return p.to.heard[p.from.id] > number
+		})
+		return len(sent) == 0
+	})
+	if err != nil {
+		return cmp.Or(ctx.Err(), fmt.Errorf("%v after the tampering, %d of %d pairs have not reconnected",
+			r.cfg.Settle, len(sent), r.cfg.Nodes*(r.cfg.Nodes-1)))
 	}
+	r.out.Met = time.Since(began)
+	return nil
 }
 
 // end ends all members and completes the figures.
 func (r *run) end() error {
 	refused := r.refusals()
-	errs := make([]error, len(r.members))
-	var ending sync.WaitGroup
-	for i, m := range r.members {
-		ending.Go(func() { errs[i] = m.end() })
-	}
-	ending.Wait()
+	err := together.Each(r.members, (*member).end)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	out := &r.out
@@ -198,7 +182,7 @@ func (r *run) end() error {
 		}
 		out.Sent += m.shouts
 	}
-	return errors.Join(errs...)
+	return err
 }
 
 // find returns the member with that ID, or nil.

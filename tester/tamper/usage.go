@@ -5,6 +5,8 @@ import (
 	"os"
 	"runtime"
 	"time"
+
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 )
 
 // Usage is the resource usage of a process.
@@ -32,24 +34,12 @@ func usage() Usage {
 // since returns how much more than before this process uses, once the difference no
 // longer shrinks.
 func (before Usage) since(ctx context.Context) (more Usage) {
-	late := time.NewTimer(leakTimeout)
-	defer late.Stop()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
+	_ = poll.Within(ctx, leakTimeout, 50*time.Millisecond, func() bool { // the caller reports what remains
 		u := usage()
 		more = Usage{u.Goroutines - before.Goroutines, u.Files - before.Files, u.Heap - before.Heap}
-		if !more.leak() {
-			return more
-		}
-		select {
-		case <-tick.C:
-		case <-late.C:
-			return more
-		case <-ctx.Done():
-			return more
-		}
-	}
+		return !more.leak()
+	})
+	return more
 }
 
 // leak reports whether the difference is too large.

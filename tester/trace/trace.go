@@ -19,7 +19,6 @@ type Writer struct {
 	buf  *bufio.Writer
 	enc  history.Encoder
 	line []byte
-	err  error
 }
 
 // Create creates or truncates a file, and starts a history in it.
@@ -29,24 +28,19 @@ func Create(path string) (*Writer, error) {
 		return nil, disk.Explain(path, err)
 	}
 	w := &Writer{file: f, buf: bufio.NewWriterSize(f, 64<<10)}
-	_, w.err = w.buf.Write(history.AppendHeader(nil))
+	_, _ = w.buf.Write(history.AppendHeader(nil)) // buf keeps an error for Close
 	return w, nil
 }
 
 // Put writes r. Any error is returned by Close.
 func (w *Writer) Put(r *history.Record) {
-	if w.err == nil {
-		w.line = w.enc.Append(w.line[:0], r)
-		_, w.err = w.buf.Write(w.line)
-	}
+	w.line = w.enc.Append(w.line[:0], r)
+	_, _ = w.buf.Write(w.line)
 }
 
 // Close completes the file, and returns the first error of all calls.
 func (w *Writer) Close() error {
-	if w.err == nil {
-		w.err = w.buf.Flush()
-	}
-	return errors.Join(w.err, w.file.Close())
+	return errors.Join(w.buf.Flush(), w.file.Close())
 }
 
 // Reader reads a history. It is not safe for concurrent use.

@@ -32,8 +32,13 @@ func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string,
 			return runOther(ctx, program, name, what, a.scaled(count/curveSlowdown), size, "curve")
 		}})
 	}
+	return a.compare("encrypted "+what+" of "+size+" bytes", name+"_"+suffix+"_encrypted", unitOf(what), contenders)
+}
+
+// compare measures the contenders in turn, in each round. It prints their medians, and the ratios of the first to the others.
+func (a *Suite) compare(title, name, unit string, contenders []*contender) error {
 	for round := range a.plan.Rounds {
-		_, _ = fmt.Fprintf(a.progress, "encrypted %s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
+		_, _ = fmt.Fprintf(a.progress, "%s, round %d of %d\n", title, round+1, a.plan.Rounds)
 		for _, c := range contenders {
 			v, err := c.measure()
 			if err != nil {
@@ -42,11 +47,10 @@ func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string,
 			c.results = append(c.results, v)
 		}
 	}
-	name += "_" + suffix + "_encrypted"
 	ours := contenders[0].results
-	a.figure(name, median(ours), 0, unitOf(what))
+	a.figure(name, median(ours), 0, unit)
 	for _, c := range contenders[1:] {
-		a.figure(name+"_"+c.name, median(c.results), 0, unitOf(what))
+		a.figure(name+"_"+c.name, median(c.results), 0, unit)
 		a.figure(name+"_of_"+c.name, ratios(ours, c.results), 2, "times")
 	}
 	return nil

@@ -91,19 +91,13 @@ func whisperOn(ctx context.Context, node *zyre.Node, targets []zyre.ID) (*hdrhis
 	latencies := newLatencies()
 	frame := make([]byte, 64)
 	for i := 0; ; i++ {
-		to := targets[i%len(targets)]
-		began := time.Now()
-		err := node.Whisper(ctx, to, frame)
-		if err == nil {
-			err = awaitAnswer(ctx, node, to)
-		}
+		err := roundTrip(ctx, node, targets[i%len(targets)], frame, latencies)
 		if ctx.Err() != nil {
 			return latencies, nil
 		}
 		if err != nil {
 			return nil, err
 		}
-		_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -25,31 +27,32 @@ func RoundTrips(ctx context.Context, node *zyre.Node, out *console.Printer, prog
 	frame := make([]byte, size)
 	latencies := newLatencies()
 	for i := range warmUp + count {
-		began := time.Now()
-		if err := node.Whisper(ctx, to.ID, frame); err != nil {
-			return err
+		if i == warmUp {
+			latencies.Reset()
 		}
-		if err := awaitAnswer(ctx, node, to.ID); err != nil {
+		if err := roundTrip(ctx, node, to.ID, frame, latencies); err != nil {
 			return fmt.Errorf("after %d of %d round trips: %w", max(i-warmUp, 0), count, err)
-		}
-		if i >= warmUp {
-			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 		}
 	}
 	printLatencies(out, latencies)
 	return nil
 }
 
-// awaitAnswer waits for a whisper from a peer.
-func awaitAnswer(ctx context.Context, node *zyre.Node, from zyre.ID) error {
+// roundTrip whispers frame to a peer, waits for its answer, and records how long that took.
+func roundTrip(ctx context.Context, node *zyre.Node, to zyre.ID, frame []byte, took *hdrhistogram.Histogram) error {
+	began := time.Now()
+	if err := node.Whisper(ctx, to, frame); err != nil {
+		return err
+	}
 	for {
 		ev, err := node.Recv(ctx)
 		if err != nil {
 			return err
 		}
 		switch {
-		case ev.Peer != from:
+		case ev.Peer != to:
 		case ev.Kind == zyre.Whisper:
+			_ = took.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 			return nil
 		case ev.Kind == zyre.Exit:
 			return fmt.Errorf("echo disconnected (%s)", ev.Reason)

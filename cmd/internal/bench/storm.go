@@ -8,7 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"strconv"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -99,17 +99,14 @@ func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelo
 	for began := time.Now(); time.Since(began) < length && err == nil; {
 		for _, h := range []*hdrhistogram.Histogram{quiet, storm} {
 			slice, stop := context.WithTimeout(ctx, stormSlice)
-			count := make(chan int, 1)
-			go func() {
-				if h == storm {
-					count <- logOn(slice, log, lines)
-				} else {
-					count <- 0
-				}
-			}()
+			var logging sync.WaitGroup
+			if h == storm {
+				logging.Go(func() { logged += logOn(slice, log, lines) })
+			}
 			err = whisperFor(ctx, node, to, stormSlice, h)
 			stop()
-			if logged += <-count; err != nil {
+			logging.Wait()
+			if err != nil {
 				return nil, nil, 0, err
 			}
 		}
@@ -122,14 +119,9 @@ func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelo
 func whisperFor(ctx context.Context, node *zyre.Node, to zre.ID, length time.Duration, took *hdrhistogram.Histogram) error {
 	frame := make([]byte, 64)
 	for start := time.Now(); time.Since(start) < length; {
-		began := time.Now()
-		if err := node.Whisper(ctx, to, frame); err != nil {
+		if err := roundTrip(ctx, node, to, frame, took); err != nil {
 			return err
 		}
-		if err := awaitAnswer(ctx, node, to); err != nil {
-			return err
-		}
-		_ = took.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 	}
 	return nil
 }
@@ -172,7 +164,7 @@ func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *lifecycle.Chi
 // statistics to out.
 func StormSink(ctx context.Context, in io.Reader, out io.Writer, port int) error {
 	c, err := collector.Start(ctx, collector.Config{
-		Node: zyre.Config{Interface: "lo", BeaconPort: port, Logger: silent}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
+		Node: zyre.Config{Interface: "lo", BeaconPort: port, Logger: silent}, Sink: discardingSink{}, Report: zrelog.Options{Off: true},
 	})
 	if err != nil {
 		return err
@@ -182,10 +174,7 @@ func StormSink(ctx context.Context, in io.Reader, out io.Writer, port int) error
 	return errors.Join(err, json.NewEncoder(out).Encode(c.Stats()))
 }
 
-// countingSink counts records and drops them.
-type countingSink struct{ n atomic.Int64 }
+// discardingSink drops all records.
+type discardingSink struct{}
 
-func (s *countingSink) Append(_ context.Context, records []zrelog.Record) error {
-	s.n.Add(int64(len(records)))
-	return nil
-}
+func (discardingSink) Append(context.Context, []zrelog.Record) error { return nil }

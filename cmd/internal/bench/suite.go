@@ -101,33 +101,16 @@ func unitOf(what string) string {
 // CompareWithFloor alternates between measuring nodes, bare TCP and SuitePlan.Against, and prints
 // the result name with a suffix. what is "rate" or "rtt".
 func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count, size string, style callStyle) error {
-	var ours, floors, others []float64
-	for round := range a.plan.Rounds {
-		_, _ = fmt.Fprintf(a.progress, "%s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
-		v, err := a.pair(ctx, name, what, count, size, style)
-		ours = append(ours, v)
-		if err == nil {
-			v, err = runSelf(ctx, name, "bench", "floor", what, count, size, "--json")
-			floors = append(floors, v)
-		}
-		if err == nil && a.plan.Against != "" {
-			v, err = runOther(ctx, a.plan.Against, name, what, count, size)
-			others = append(others, v)
-		}
-		if err != nil {
-			return err
-		}
+	contenders := []*contender{
+		{measure: func() (float64, error) { return a.pair(ctx, name, what, count, size, style) }},
+		{name: "floor", measure: func() (float64, error) { return runSelf(ctx, name, "bench", "floor", what, count, size, "--json") }},
 	}
-	unit, digits := unitOf(what), 0
-	name += "_" + suffix
-	a.figure(name, median(ours), digits, unit)
-	a.figure(name+"_floor", median(floors), digits, unit)
-	a.figure(name+"_of_floor", ratios(ours, floors), 2, "times")
-	if len(others) > 0 {
-		a.figure(name+"_against", median(others), digits, unit)
-		a.figure(name+"_of_against", ratios(ours, others), 2, "times")
+	if program := a.plan.Against; program != "" {
+		contenders = append(contenders, &contender{name: "against", measure: func() (float64, error) {
+			return runOther(ctx, program, name, what, count, size)
+		}})
 	}
-	return nil
+	return a.compare(what+" of "+size+" bytes", name+"_"+suffix, unitOf(what), contenders)
 }
 
 // pair runs a two-process benchmark and returns the named result. The partner (flood or echo)

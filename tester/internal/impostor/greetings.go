@@ -2,8 +2,9 @@ package impostor
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/link"
@@ -113,12 +114,8 @@ func (g *helloCollector) got() []Greeting {
 	return append([]Greeting(nil), g.list...)
 }
 
-func (g *helloCollector) missing() error {
+func (g *helloCollector) missing() []zre.ID {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	var errs []error
-	for id := range g.want {
-		errs = append(errs, errors.New(id.String()))
-	}
-	return errors.Join(errs...)
+	return slices.Collect(maps.Keys(g.want))
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -31,10 +32,8 @@ type beaconer struct {
 
 func (w Where) radio(heard func(zre.Beacon, netip.Addr)) (*beaconer, error) {
 	r := &beaconer{heard: heard}
-	if _, err := rand.Read(r.id[:]); err != nil {
-		return nil, err
-	}
-	r.id[0] |= 1 // the first octet must not be zero
+	_, _ = rand.Read(r.id[:]) // it never fails
+	r.id[0] |= 1              // the first octet must not be zero
 	var err error
 	r.Beacon, err = beacon.Open(beacon.Config{Port: w.Port, Interface: w.Interface, Logger: slog.New(slog.DiscardHandler)}, r)
 	return r, err
@@ -53,14 +52,8 @@ func (r *beaconer) Changed([]beacon.Path, []netip.Prefix) {}
 
 // announce sends beacons with the port of the impostor until ctx ends.
 func (r *beaconer) announce(ctx context.Context, port uint16) {
-	tick := time.NewTicker(beaconInterval)
-	defer tick.Stop()
-	for {
+	_ = poll.Until(ctx, beaconInterval, func() bool { // only ctx ends it
 		r.Send(zre.Beacon{ID: r.id, Port: port}.Append(nil))
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+		return false
+	})
 }

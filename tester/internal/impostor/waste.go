@@ -47,7 +47,6 @@ func (n *waster) run(w Where) error {
 	r.announce(n.ctx, uint16(l.Addr().(*net.TCPAddr).Port))
 	_ = r.Close() // no more dials
 	_ = l.Close()
-	n.hangUp()
 	n.working.Wait()
 	return nil
 }
@@ -63,33 +62,21 @@ type waster struct {
 	ctx     context.Context
 	working sync.WaitGroup
 
-	mu      sync.Mutex
-	id      zre.ID                  // guarded by mu
-	known   map[netip.AddrPort]bool // guarded by mu; addresses that were dialed
-	conns   []net.Conn              // guarded by mu
-	stopped bool                    // guarded by mu
-	wasted  Wasted                  // guarded by mu
+	mu     sync.Mutex
+	id     zre.ID                  // guarded by mu
+	known  map[netip.AddrPort]bool // guarded by mu; addresses that were dialed
+	wasted Wasted                  // guarded by mu
 }
 
 // holdOpen keeps a connection open until the end, and does not use it.
 func (n *waster) holdOpen(c net.Conn, count *int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.stopped {
-		_ = c.Close()
-		return
-	}
 	*count++
-	n.conns = append(n.conns, c)
-}
-
-func (n *waster) hangUp() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.stopped = true
-	for _, c := range n.conns {
+	n.working.Go(func() {
+		<-n.ctx.Done()
 		_ = c.Close()
-	}
+	})
 }
 
 func (n *waster) accept(l net.Listener) {
@@ -107,15 +94,16 @@ func (n *waster) dialBeacon(b zre.Beacon, from netip.Addr) {
 	at := netip.AddrPortFrom(from, b.Port)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if b.Port == 0 || n.known[at] || n.stopped || n.id.IsZero() {
+	if b.Port == 0 || n.known[at] || n.id.IsZero() {
 		return
 	}
 	n.known[at] = true
-	n.working.Go(func() { n.dial(at) })
+	id := n.id
+	n.working.Go(func() { n.dial(at, id) })
 }
 
 // dial begins a connection like a correct node.
-func (n *waster) dial(at netip.AddrPort) {
+func (n *waster) dial(at netip.AddrPort, id zre.ID) {
 	ctx, cancel := context.WithTimeout(n.ctx, 5*time.Second)
 	defer cancel()
 	var d net.Dialer
@@ -123,9 +111,6 @@ func (n *waster) dial(at netip.AddrPort) {
 	if err != nil {
 		return
 	}
-	n.mu.Lock()
-	id := n.id
-	n.mu.Unlock()
 	if err := halfHello(c, id); err != nil {
 		_ = c.Close()
 		return

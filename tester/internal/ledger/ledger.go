@@ -41,13 +41,12 @@ type Ledger struct {
 	began  int64 // time 0 of the history
 	merger *merge.Merger[history.Record]
 
-	mu       sync.Mutex
-	suite    *check.Suite      // guarded by mu
-	reported int               // guarded by mu; violations passed on so far
-	lines    []string          // guarded by mu; the lines of these violations
-	tally    tally.Tally       // guarded by mu
-	names    map[zre.ID]string // guarded by mu
-	last     time.Duration     // guarded by mu; time of the last record
+	mu    sync.Mutex
+	suite *check.Suite      // guarded by mu
+	lines []string          // guarded by mu; the violations that were passed on
+	tally tally.Tally       // guarded by mu
+	names map[zre.ID]string // guarded by mu
+	last  time.Duration     // guarded by mu; time of the last record
 }
 
 // New starts a history at the current time.
@@ -110,9 +109,8 @@ func (l *Ledger) Asleep(id zre.ID, asleep bool) {
 
 // reportViolations passes on new violations. The caller must hold mu.
 func (l *Ledger) reportViolations() {
-	found := l.suite.Found()
-	for ; l.reported < len(found); l.reported++ {
-		line := l.describe(&found[l.reported])
+	for _, v := range l.suite.Found()[len(l.lines):] {
+		line := l.describe(&v)
 		l.lines = append(l.lines, line)
 		if l.cfg.Violated != nil {
 			l.cfg.Violated(line)
@@ -211,11 +209,11 @@ func (l *Ledger) Finish() Result {
 
 // Source receives the records of one home. It implements actor.Sink.
 type Source struct {
-	l *Ledger
-	s *merge.Source[history.Record]
+	l    *Ledger
+	s    *merge.Source[history.Record]
+	skew int64 // the clock of the home minus ours
 
 	mu     sync.Mutex
-	skew   int64             // guarded by mu; the clock of the home minus ours
 	alive  map[zre.ID]uint32 // guarded by mu; runs that have not ended
 	killed int64             // guarded by mu
 }
@@ -257,10 +255,7 @@ func (s *Source) add(at int64, r history.Record) {
 
 // Time implements actor.Sink.
 func (s *Source) Time(at int64) {
-	s.mu.Lock()
-	at -= s.skew
-	s.mu.Unlock()
-	s.s.Time(at)
+	s.s.Time(at - s.skew)
 }
 
 // Killing records that the home is about to be killed. Its nodes are considered to crash at this

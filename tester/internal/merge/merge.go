@@ -5,6 +5,7 @@ package merge
 
 import (
 	"math"
+	"slices"
 	"sync"
 )
 
@@ -90,7 +91,7 @@ func (m *Merger[T]) flush() {
 		m.held--
 		m.emit(next.v)
 	}
-	m.forgetEnded()
+	m.sources = slices.DeleteFunc(m.sources, func(s *Source[T]) bool { return s.ended && len(s.queue) == 0 })
 }
 
 // first returns the source that has the oldest item, or may still add it. Of two, it returns the one that was
@@ -114,15 +115,4 @@ func (m *Merger[T]) first() *Source[T] {
 		}
 	}
 	return first
-}
-
-func (m *Merger[T]) forgetEnded() {
-	kept := m.sources[:0]
-	for _, s := range m.sources {
-		if !s.ended || len(s.queue) > 0 {
-			kept = append(kept, s)
-		}
-	}
-	clear(m.sources[len(kept):])
-	m.sources = kept
 }

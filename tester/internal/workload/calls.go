@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -50,7 +51,7 @@ func (s *Station) call(ctx context.Context, size int) (time.Duration, error) {
 		largeErr = s.callOnce(ctx, size)
 	})
 	var times []time.Duration
-	_ = repeat(during, callInterval, func() bool { // it ends with the large call
+	_ = poll.Until(during, callInterval, func() bool { // it ends with the large call
 		began := time.Now()
 		smallErr = s.callOnce(ctx, 64)
 		times = append(times, time.Since(began))

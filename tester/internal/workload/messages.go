@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -67,7 +68,7 @@ func (s *Station) flood(ctx context.Context, size int) error {
 func (s *Station) sense(ctx context.Context, readings int) (err error) {
 	message := make([]byte, readingSize)
 	var r reading
-	ended := repeat(ctx, ReadingInterval, func() bool {
+	ended := poll.Until(ctx, ReadingInterval, func() bool {
 		r = reading{r.Number + 1, time.Now().UnixNano()}
 		_, _ = binary.Encode(message, binary.BigEndian, r) // the message has room
 		err = s.node.ShoutLatest(string(Server), "sensor", message)
@@ -80,7 +81,7 @@ func (s *Station) sense(ctx context.Context, readings int) (err error) {
 // it, so the time between arrivals counts too.
 func (s *Station) watch(ctx context.Context, last int) (time.Duration, error) {
 	var ages []time.Duration
-	err := repeat(ctx, pollInterval, func() bool {
+	err := poll.Until(ctx, pollInterval, func() bool {
 		r := s.newest.Load()
 		if r == nil {
 			return false

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/tester/internal/poll"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -192,22 +193,8 @@ func (s *Station) Close() error {
 	return tempdir.Remove(s.dir)
 }
 
-// repeat calls done at intervals until it returns true or ctx ends.
-func repeat(ctx context.Context, interval time.Duration, done func() bool) error {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for !done() {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
 func awaitBytes(ctx context.Context, count *atomic.Int64, want int) error {
-	_ = repeat(ctx, pollInterval, func() bool { return count.Load() >= int64(want) }) // the count is more informative
+	_ = poll.Until(ctx, pollInterval, func() bool { return count.Load() >= int64(want) }) // the count is more informative
 	return checkSize(count.Load(), want)
 }
 

@@ -59,10 +59,8 @@ func newChecker(h *host, cfg *node.Config) checker {
 	w.sessions = map[zre.ID]*sessionCounts{}
 	w.limits.QueueMsgs = cmp.Or(w.limits.QueueMsgs, node.DefaultQueueMsgs)
 	w.every = cmp.Or(w.every, node.DefaultInterval)
-	for _, g := range slices.Concat(cfg.Groups, cfg.Contest) {
-		w.own = append(w.own, g)
-		w.status++
-	}
+	w.own = slices.Concat(cfg.Groups, cfg.Contest)
+	w.status = byte(len(w.own))
 	slices.Sort(w.own)
 	return w
 }
@@ -264,14 +262,7 @@ func (w *checker) checkPingOK(fx *node.Effects) {
 	if w.pings == 0 || w.stopped {
 		return
 	}
-	_, there := slices.BinarySearchFunc(w.h.talkerApp.peers, w.reader, byKnown)
-	for i := range fx.Closes {
-		there = there && fx.Closes[i].Link != w.reads
-	}
-	for i := range fx.Events {
-		hasExited := fx.Events[i].Peer == w.reader && fx.Events[i].Kind == node.Exit
-		there = there && !hasExited
-	}
+	there := w.peerVisible(w.reader) && !closes(fx, w.reads) && !exits(fx, w.reader)
 	n := 0
 	for i := range fx.Sends {
 		if l := w.h.links[fx.Sends[i].Link]; fx.Sends[i].Msg.Kind == zre.KindPingOK && l != nil && l.conn.toID == w.reader {

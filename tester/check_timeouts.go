@@ -165,6 +165,10 @@ func closes(fx *node.Effects, link node.Link) bool {
 	return slices.ContainsFunc(fx.Closes, func(c node.Close) bool { return c.Link == link })
 }
 
+func exits(fx *node.Effects, id zre.ID) bool {
+	return slices.ContainsFunc(fx.Events, func(ev node.Event) bool { return ev.Kind == node.Exit && ev.Peer == id })
+}
+
 // noteLinkEnd sees the end of a link before the engine does.
 func (w *checker) noteLinkEnd(l *linkState, why string) {
 	switch w.refused = (zre.ID{}); {
@@ -291,10 +295,8 @@ func (w *checker) checkOverdue(in node.Input, fx *node.Effects) {
 		return
 	}
 	for _, d := range w.timeouts.due {
-		switch gone := slices.ContainsFunc(fx.Events, func(ev node.Event) bool {
-			return ev.Kind == node.Exit && ev.Peer == d.id
-		}); {
-		case gone:
+		switch {
+		case exits(fx, d.id):
 		case w.awakeTime().Sub(d.by) > leaveGrace:
 			w.fail("gone", "%s, but %s after its deadline it is still visible", d.why, w.awakeTime().Sub(d.by))
 		case d.hung && w.isRedialRefused(in, d):

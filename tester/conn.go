@@ -108,16 +108,14 @@ func (c *conn) scheduleArrival() {
 	}
 	switch {
 	case c.flight.len() > 0:
-		c.arrivalQueued = true
-		c.schedule(simEvent{at: c.flight.at(0).at, kind: eventArrive, conn: c})
+		c.arriveAt(c.flight.at(0).at)
 	case c.closing && c.queue.len() == 0 && c.toOpen:
-		c.arrivalQueued = true
-		c.schedule(simEvent{at: max(c.last, c.now.Add(c.sc.Air.Delay[0])), kind: eventArrive, conn: c})
+		c.arriveAt(max(c.last, c.now.Add(c.sc.Air.Delay[0])))
 	}
 }
 
-// retryAt tries again later, as TCP retransmits unacknowledged data.
-func (c *conn) retryAt(at mono.Time) {
+// arriveAt schedules an arrival, or another attempt, as TCP retransmits unacknowledged data.
+func (c *conn) arriveAt(at mono.Time) {
 	c.arrivalQueued = true
 	c.schedule(simEvent{at: at, kind: eventArrive, conn: c})
 }
@@ -129,15 +127,15 @@ func (c *conn) arrive() {
 	switch {
 	case c.dead:
 	case until > c.now:
-		c.retryAt(until.Add(between(c.rng, 0, min(cmp.Or(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
+		c.arriveAt(until.Add(between(c.rng, 0, min(cmp.Or(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
 	case c.to.suspended:
-		c.retryAt(c.to.asleepUntil.Add(between(c.rng, 0, time.Second)))
+		c.arriveAt(c.to.asleepUntil.Add(between(c.rng, 0, time.Second)))
 	case c.blackholed():
 		if !c.fromOpen {
 			return // the sender has closed, so nothing is retransmitted
 		}
 		c.retry = min(2*c.retry+200*time.Millisecond, 5*time.Second)
-		c.retryAt(c.now.Add(c.retry))
+		c.arriveAt(c.now.Add(c.retry))
 	case c.silentlyDead || !c.toOpen:
 		c.reset()
 	case c.to.isBlocked():

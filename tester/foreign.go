@@ -1,6 +1,7 @@
 package tester
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -132,9 +133,7 @@ func newForeign(k Kind, cfg *node.Config) *foreign {
 	f := &foreign{behavior: behaviorOf[k], cfg: *cfg, outs: map[node.Link]*foreignPeer{}, link: 1}
 	f.own = slices.Concat(cfg.Groups, cfg.Contest)
 	f.status = byte(len(f.own))
-	if cfg.Interval == 0 {
-		f.cfg.Interval = node.DefaultInterval
-	}
+	f.cfg.Interval = cmp.Or(cfg.Interval, node.DefaultInterval)
 	return f
 }
 

@@ -2,6 +2,7 @@ package tester
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/mono"
@@ -108,15 +109,7 @@ func (h *host) connected(link node.Link, to *host, at netip.AddrPort) {
 // trackConn remembers a connection until the process ends, and forgets closed ones.
 func (h *host) trackConn(c *conn) {
 	if len(h.conns) == cap(h.conns) {
-		n := 0
-		for _, o := range h.conns {
-			if o.fromOpen || o.toOpen {
-				h.conns[n] = o
-				n++
-			}
-		}
-		clear(h.conns[n:])
-		h.conns = h.conns[:n]
+		h.conns = slices.DeleteFunc(h.conns, func(o *conn) bool { return !o.fromOpen && !o.toOpen })
 	}
 	h.conns = append(h.conns, c)
 }

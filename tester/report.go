@@ -35,8 +35,6 @@ type Report struct {
 	Crashed, Stopped, Unplugged Times
 }
 
-func (r *Report) begin(sc *Scenario) { r.Nodes = len(sc.Nodes) }
-
 // Times is a set of durations.
 type Times struct{ all []time.Duration }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/node"
@@ -100,21 +101,21 @@ var (
 			beacon: [2]time.Duration{5 * time.Millisecond, 120 * time.Millisecond},
 			delay:  [2]time.Duration{3 * time.Millisecond, 60 * time.Millisecond},
 			rate:   [2]int{200 << 10, 4 << 20}, every: [2]time.Duration{800 * time.Millisecond, 4 * time.Second},
-			faults: append(append([]FaultKind{}, quietFaults...), networkFaults...), others: 0.3,
+			faults: slices.Concat(quietFaults, networkFaults), others: 0.3,
 		},
 		{
 			name: "phone", loss: [2]float64{0.05, 0.5}, twice: 0.05,
 			beacon: [2]time.Duration{20 * time.Millisecond, 300 * time.Millisecond},
 			delay:  [2]time.Duration{20 * time.Millisecond, 250 * time.Millisecond},
 			rate:   [2]int{50 << 10, 1 << 20}, every: [2]time.Duration{800 * time.Millisecond, 4 * time.Second},
-			faults: append(append([]FaultKind{}, networkFaults...), phoneFaults...), others: 0.2,
+			faults: slices.Concat(networkFaults, phoneFaults), others: 0.2,
 		},
 		{
 			name: "hostile", loss: [2]float64{0, 0.6}, twice: 0.1,
 			beacon: [2]time.Duration{1 * time.Millisecond, 300 * time.Millisecond},
 			delay:  [2]time.Duration{1 * time.Millisecond, 100 * time.Millisecond},
 			rate:   [2]int{100 << 10, 20 << 20}, every: [2]time.Duration{200 * time.Millisecond, 2 * time.Second},
-			faults: append(append(append(append([]FaultKind{}, quietFaults...), networkFaults...), phoneFaults...), hostileFaults...), others: 0.4,
+			faults: slices.Concat(quietFaults, networkFaults, phoneFaults, hostileFaults), others: 0.4,
 		},
 	}
 )
@@ -133,17 +134,14 @@ func Draw(seed uint64, o Options) (*Scenario, error) {
 	rng := rand.New(rand.NewPCG(seed, 0x5eed))
 	p := &profileTable[rng.IntN(len(profileTable))]
 	if o.Profile != "" {
-		if p = profileNamed(o.Profile); p == nil {
+		i := slices.Index(Profiles(), o.Profile)
+		if i < 0 {
 			return nil, fmt.Errorf("tester: unknown profile %q: expected one of %v", o.Profile, Profiles())
 		}
+		p = &profileTable[i]
 	}
-	nodes, span := 5+rng.IntN(8), between(rng, 8*time.Second, 20*time.Second)
-	if o.Nodes != 0 {
-		nodes = o.Nodes
-	}
-	if o.Span != 0 {
-		span = o.Span
-	}
+	nodes := cmp.Or(o.Nodes, 5+rng.IntN(8))
+	span := cmp.Or(o.Span, between(rng, 8*time.Second, 20*time.Second))
 	if nodes < 2 || nodes > 250 || span < time.Second {
 		return nil, fmt.Errorf("tester: %d nodes for %s: expected 2 to 250 nodes and at least 1s", nodes, span)
 	}
@@ -182,15 +180,6 @@ func (sc *Scenario) drawStrain(rng *rand.Rand) {
 		}
 		sc.Faults = append(sc.Faults, Fault{At: sc.Span / 4, Kind: Busy, B: 1, For: sc.Span / 2})
 	}
-}
-
-func profileNamed(name string) *profile {
-	for i := range profileTable {
-		if profileTable[i].name == name {
-			return &profileTable[i]
-		}
-	}
-	return nil
 }
 
 func (p *profile) air(rng *rand.Rand) Air {

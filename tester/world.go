@@ -77,7 +77,7 @@ func newWorld(sc *Scenario, watch Watch) *World {
 		lives: map[zre.ID]uint32{}, ended: map[zre.ID]ending{},
 		suite: check.New(check.Config{Sync: true, Violations: 1}), digest: newDigest(), watch: watch,
 	}
-	w.report.begin(sc)
+	w.report.Nodes = len(sc.Nodes)
 	for n := range sc.Nodes {
 		w.hosts = append(w.hosts, newHost(w, n, &sc.Nodes[n]))
 		w.blockedUntil = append(w.blockedUntil, make([]mono.Time, len(sc.Nodes)))

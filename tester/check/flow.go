@@ -79,14 +79,6 @@ func (f *messageFlow) sent(n uint64) {
 	f.unread = append(f.unread, n)
 }
 
-// foreign handles records of other implementations. They are not checked, but our nodes must receive their
-// messages in order.
-func (s *Suite) foreign(n *node, r *history.Record) {
-	if r.Kind == history.Whispered || r.Kind == history.Shouted {
-		n.n = r.N
-	}
-}
-
 // arrives removes a received message from the missing ones.
 func (s *Suite) arrives(r *history.Record) {
 	from := s.nodes[r.Peer]

@@ -15,23 +15,16 @@ type heardFrom struct {
 	seq        uint64 // number of its last whisper here
 	exits      int    // number of our EXITs that the sender has reported; its shouts until our ENTER do not count
 	newSession bool   // no whisper since ENTER: the next one may have any number
-	group      []groupSeq
+	group      map[string]*groupSeq
 }
 
 // groupSeq is the last shout to a group since ENTER.
 type groupSeq struct {
-	name string
-	seq  uint64
+	seq uint64
 	// groupChanges is how many changes of our own membership were considered. At each of
 	// them, shouts may arrive late or be missing.
 	groupChanges int
 	exits        int // how many of heardFrom.exits were considered
-}
-
-// toggled counts how often a node has joined or left a group.
-type toggled struct {
-	group string
-	times int
 }
 
 // maxOldChanges is how many earlier changes of a node's membership may still be in flight to a sender when its
@@ -42,39 +35,16 @@ const maxOldChanges = 4
 func (n *node) entered(id zre.ID) {
 	h := n.heardFromPeer(id)
 	h.newSession = true
-	h.group = nil
+	clear(h.group)
 }
 
 func (n *node) heardFromPeer(id zre.ID) *heardFrom {
 	h := n.heardFrom[id]
 	if h == nil {
-		h = &heardFrom{newSession: true}
+		h = &heardFrom{newSession: true, group: map[string]*groupSeq{}}
 		n.heardFrom[id] = h
 	}
 	return h
-}
-
-// rejoined allows shouts to a group to continue from another number.
-func (n *node) rejoined(group string) {
-	i := slices.IndexFunc(n.toggled, func(t toggled) bool { return t.group == group })
-	if i < 0 {
-		n.toggled = append(n.toggled, toggled{group: group})
-		return // first join: there were no shouts before
-	}
-	n.toggled[i].times++
-}
-
-func (n *node) toggles(group string) int {
-	for _, t := range n.toggled {
-		if t.group == group {
-			return t.times
-		}
-	}
-	return 0
-}
-
-func (h *heardFrom) groupAt(name string) int {
-	return slices.IndexFunc(h.group, func(g groupSeq) bool { return g.name == name })
 }
 
 // heard checks a received message: in order from each sender, no repetition, and between
@@ -94,7 +64,7 @@ func (s *Suite) heard(n *node, r *history.Record) {
 		if !h.newSession {
 			s.fail("visible", r, "%s from run %d of the peer between ENTER and EXIT of run %d", r.Kind, r.From, h.life)
 		}
-		*h = heardFrom{life: r.From, newSession: true, exits: h.exits}
+		*h = heardFrom{life: r.From, newSession: true, exits: h.exits, group: map[string]*groupSeq{}}
 	case r.N <= h.n:
 		s.fail("order", r, "%s %d from run %d of the peer after %d: repeated or out of order", r.Kind, r.N, r.From, h.n)
 		return
@@ -116,12 +86,11 @@ func (s *Suite) heardShout(n *node, h *heardFrom, r *history.Record) {
 	if !slices.Contains(n.groups, r.Group) {
 		return // sent before the sender knew that we had left
 	}
-	i, toggles := h.groupAt(r.Group), n.toggles(r.Group)
-	if i < 0 {
-		h.group = append(h.group, groupSeq{name: r.Group, seq: r.Seq, groupChanges: max(0, toggles-maxOldChanges)})
+	g, toggles := h.group[r.Group], n.changes[r.Group]-1 // there were no shouts before the first join
+	if g == nil {
+		h.group[r.Group] = &groupSeq{seq: r.Seq, groupChanges: max(0, toggles-maxOldChanges)}
 		return
 	}
-	g := &h.group[i]
 	switch {
 	case r.Seq == g.seq+1:
 	case g.exits < h.exits:

@@ -100,12 +100,11 @@ func (s *Suite) Take(r *history.Record) {
 	case history.Joined, history.Left:
 		n.member(r.Group, r.Kind == history.Joined)
 		n.leader = slices.DeleteFunc(n.leader, func(l leaderView) bool { return l.group == r.Group }) // an election begins
-		n.rejoined(r.Group)
+		n.changes[r.Group]++                                                                          // shouts may continue from another number
 		return
 	}
 	if n.foreign {
-		s.foreign(n, r)
-		return
+		return // other implementations are not checked
 	}
 	if r.Kind < history.Enter {
 		s.handleSent(n, r)
@@ -134,8 +133,8 @@ type node struct {
 	up      bool
 	foreign bool
 	mesh    string
-	groups  []string // sorted
-	toggled []toggled
+	groups  []string       // sorted
+	changes map[string]int // how often it has joined or left each group
 
 	peers     []*visiblePeer // visible peers, by ID
 	heardFrom map[zre.ID]*heardFrom
@@ -161,6 +160,7 @@ func (s *Suite) up(r *history.Record) {
 	}
 	*n = node{
 		id: n.id, life: r.Life, up: true, foreign: r.Impl != "", mesh: r.Mesh, heardFrom: map[zre.ID]*heardFrom{},
+		changes: map[string]int{},
 	}
 }
 
@@ -179,7 +179,7 @@ func (s *Suite) end(n *node, r *history.Record) {
 	n.heardFrom = nil
 	n.flows = nil
 	n.groups = nil
-	n.toggled = nil
+	n.changes = nil
 	n.leader = nil
 	for _, from := range s.order {
 		if f := from.flow(n.id); f != nil {

@@ -53,11 +53,11 @@ func TestBenchAgainstAlternatesRuns(t *testing.T) {
 	for _, what := range long.Pick(figures[:1], figures) {
 		var b, progress strings.Builder
 		out := console.NewPrinter(&b, false)
-		a, err := NewSuite(SuitePlan{Rounds: 2, Against: other}, out, &progress)
+		a, err := NewSuite(SuitePlan{Rounds: 2, Scale: 1, Against: other}, out, &progress)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.CompareWithFloor(t.Context(), "64", what.name, what.of, "300", "64", callStyle{}); err != nil {
+		if err := a.CompareWithFloor(t.Context(), "64", what.name, what.of, 300, "64", callStyle{}); err != nil {
 			t.Fatal(err)
 		}
 		if err := out.Flush(); err != nil {

@@ -56,16 +56,19 @@ func (a *Suite) compare(title, name, unit string, contenders []*contender) error
 	return nil
 }
 
-// encryptedSteps returns the measurements with encryption.
-func (a *Suite) encryptedSteps(ctx context.Context) []func() error {
+// A comparison is CompareWithFloor or CompareEncrypted.
+type comparison func(ctx context.Context, suffix, name, what string, count int, size string, style callStyle) error
+
+// pairSteps returns the measurements of two nodes.
+func pairSteps(ctx context.Context, compare comparison) []func() error {
 	rate := func(suffix string, count int, size string, style callStyle) func() error {
-		return func() error { return a.CompareEncrypted(ctx, suffix, "whisper_rate", "rate", count, size, style) }
+		return func() error { return compare(ctx, suffix, "whisper_rate", "rate", count, size, style) }
 	}
 	return []func() error{
 		rate("64_recv", 10_000_000, "64", whisperAndRecv),
 		rate("64_single", 10_000_000, "64", whisperAndBorrow),
 		rate("64", 10_000_000, "64", callStyle{}),
 		rate("64K", 40_000, "65536", callStyle{}),
-		func() error { return a.CompareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64", callStyle{}) },
+		func() error { return compare(ctx, "64", "rtt_p50", "rtt", 20_000, "64", callStyle{}) },
 	}
 }

@@ -60,26 +60,18 @@ type Suite struct {
 func (a *Suite) Run(ctx context.Context) error {
 	a.out.Object(machineLine{a.machine})
 	n := a.scaled
-	rate := func(suffix string, count int, size string, style callStyle) func() error {
-		return func() error { return a.CompareWithFloor(ctx, suffix, "whisper_rate", "rate", n(count), size, style) }
-	}
-	steps := []func() error{
-		rate("64_recv", 10_000_000, "64", whisperAndRecv),
-		rate("64_single", 10_000_000, "64", whisperAndBorrow),
-		rate("64", 10_000_000, "64", callStyle{}),
-		rate("64K", 40_000, "65536", callStyle{}),
-		func() error { return a.CompareWithFloor(ctx, "64", "rtt_p50", "rtt", n(20_000), "64", callStyle{}) },
+	steps := append(pairSteps(ctx, a.CompareWithFloor),
 		func() error { return a.runAlone(ctx, "_50", "bench", "fan", "50", n(50_000), "64") },
 		func() error { return a.runAlone(ctx, "", "bench", "load", "10", n(5)) },
 		func() error { return a.runAlone(ctx, "_50", "bench", "mesh", "50", n(10), "--detail") },
 		func() error {
 			return a.runAlone(ctx, "_200", "bench", "mesh", "200", n(10), "--detail", "--processes", "8")
 		},
-	}
+	)
 	if a.plan.Encrypted {
 		steps = nil
 	}
-	for _, step := range append(steps, a.encryptedSteps(ctx)...) {
+	for _, step := range append(steps, pairSteps(ctx, a.CompareEncrypted)...) {
 		if err := errors.Join(step(), a.out.Flush()); err != nil {
 			return err
 		}
@@ -100,7 +92,8 @@ func unitOf(what string) string {
 
 // CompareWithFloor alternates between measuring nodes, bare TCP and SuitePlan.Against, and prints
 // the result name with a suffix. what is "rate" or "rtt".
-func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count, size string, style callStyle) error {
+func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what string, n int, size string, style callStyle) error {
+	count := a.scaled(n)
 	contenders := []*contender{
 		{measure: func() (float64, error) { return a.pair(ctx, name, what, count, size, style) }},
 		{name: "floor", measure: func() (float64, error) { return runSelf(ctx, name, "bench", "floor", what, count, size, "--json") }},

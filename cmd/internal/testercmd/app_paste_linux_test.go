@@ -151,7 +151,7 @@ func TestAdviceAboutPathsWorks(t *testing.T) {
 
 func TestTheReplayLineOfSimRepeatsTheRun(t *testing.T) {
 	p := newProject(t)
-	o := simOptions{nodes: 2, duration: 1500 * time.Millisecond, profile: "lan"}
+	o := simOptions{Nodes: 2, Span: 1500 * time.Millisecond, Profile: "lan"}
 	const hash = `hash +(\w+)`
 	want := p.find(p.paste("bin/zyre tester sim --seed 7 --nodes 2 --duration 1.5s --profile lan", cli.ExitOK), hash)
 	if got := p.find(p.paste(o.replay(7), cli.ExitOK), hash); got != want {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -91,13 +92,7 @@ func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 		}
 		return found, nil
 	}
-	var all []cluster.Scenario
-	for _, s := range cluster.Scenarios() {
-		if s.Quick || !o.quick {
-			all = append(all, s)
-		}
-	}
-	return all, nil
+	return slices.DeleteFunc(cluster.Scenarios(), func(s cluster.Scenario) bool { return o.quick && !s.Quick }), nil
 }
 
 // run runs scenarios concurrently, and prints each result as it becomes available.

@@ -1,10 +1,12 @@
 package testercmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,18 +68,13 @@ func (o *mutateOptions) run(cmd *cobra.Command) error {
 	if err := out.Flush(); err != nil {
 		return err
 	}
-	lines := make(chan string)
-	done := make(chan struct{})
-	go func() { // several members may report violations at the same time
-		defer close(done)
-		for line := range lines {
-			printViolation(out, line)
-		}
-	}()
-	o.Violated = func(line string) { lines <- line }
+	var printing sync.Mutex // several members may report violations at the same time
+	o.Violated = func(line string) {
+		printing.Lock()
+		defer printing.Unlock()
+		printViolation(out, line)
+	}
 	result, err := tamper.Run(cmd.Context(), o.Config)
-	close(lines)
-	<-done
 	printMutated(out, &result, o)
 	if err = stopped(cmd.Context(), err); err == nil {
 		err = violated(result.Count)
@@ -121,8 +118,5 @@ func tallied(figures []tamper.Figure) string {
 	for _, f := range figures {
 		list = append(list, fmt.Sprintf("%s %d", f.Name, f.Count))
 	}
-	if list == nil {
-		return "none"
-	}
-	return strings.Join(list, ", ")
+	return cmp.Or(strings.Join(list, ", "), "none")
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/tester"
-	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/trace"
 )
 
@@ -23,14 +22,12 @@ const maxShrinkRuns = 2000
 
 // simOptions are the flags of zyre tester sim.
 type simOptions struct {
-	nodes    int
-	duration time.Duration
-	seed     uint64
-	seeds    int
-	profile  string
-	trace    string
-	shrink   bool
-	json     bool
+	tester.Options
+	seed   uint64
+	seeds  int
+	trace  string
+	shrink bool
+	json   bool
 }
 
 func newTesterSim() *cobra.Command {
@@ -56,7 +53,7 @@ prints it as a regression test for the node/testdata directory of this library.`
 			if o.trace != "" && o.seeds > 1 {
 				return console.Usagef("--trace requires a single seed")
 			}
-			if _, err := tester.Draw(o.seed, o.options()); err != nil {
+			if _, err := tester.Draw(o.seed, o.Options); err != nil {
 				return console.Usagef("%v", err)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
@@ -66,33 +63,29 @@ prints it as a regression test for the node/testdata directory of this library.`
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	cli.IntVar(fs, &o.nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
-	cli.DurationVar(fs, &o.duration, "duration", 0, "inject faults for this virtual `time` (default: random, 8 s to 20 s)")
+	cli.IntVar(fs, &o.Nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
+	cli.DurationVar(fs, &o.Span, "duration", 0, "inject faults for this virtual `time` (default: random, 8 s to 20 s)")
 	fs.Uint64Var(&o.seed, "seed", 0, "random `seed` (default: chosen at random)")
 	o.seed = rand.Uint64N(1_000_000_000) // unless the flag is given
 	cli.IntVar(fs, &o.seeds, "seeds", 1, "`number` of consecutive seeds to run, starting at --seed").Positive()
-	fs.StringVar(&o.profile, "profile", "", "`kind` of network: lan, wifi, phone or hostile (default: random)")
+	fs.StringVar(&o.Profile, "profile", "", "`kind` of network: lan, wifi, phone or hostile (default: random)")
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
 	fs.BoolVar(&o.shrink, "shrink", false, "minimize a failing scenario, and print it as a script")
 	cli.JSONVar(fs, &o.json)
 	return cmd
 }
 
-func (o *simOptions) options() tester.Options {
-	return tester.Options{Profile: o.profile, Nodes: o.nodes, Span: o.duration}
-}
-
 // replay returns the command that repeats the run of a seed.
 func (o *simOptions) replay(seed uint64) string {
 	s := fmt.Sprintf("%s tester sim --seed %d", apptest.Quote(programWords()...), seed)
-	if o.nodes != 0 {
-		s += fmt.Sprintf(" --nodes %d", o.nodes)
+	if o.Nodes != 0 {
+		s += fmt.Sprintf(" --nodes %d", o.Nodes)
 	}
-	if o.duration != 0 {
-		s += fmt.Sprintf(" --duration %s", o.duration)
+	if o.Span != 0 {
+		s += fmt.Sprintf(" --duration %s", o.Span)
 	}
-	if o.profile != "" {
-		s += " --profile " + o.profile
+	if o.Profile != "" {
+		s += " --profile " + o.Profile
 	}
 	return s
 }
@@ -107,7 +100,7 @@ type seedRun struct {
 func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
 	var watch tester.Watch
 	if w != nil {
-		watch.Record = func(r *history.Record) { w.Put(r) }
+		watch.Record = w.Put
 	}
 	sum := newSimSummary(o)
 	began := time.Now()
@@ -147,7 +140,7 @@ func (o *simOptions) play(ctx context.Context, watch tester.Watch, each func(*se
 			}
 			go func() {
 				p := &seedRun{seed: o.seed + uint64(i)}
-				p.sc, _ = tester.Draw(p.seed, o.options()) // RunE has checked the options
+				p.sc, _ = tester.Draw(p.seed, o.Options) // RunE has checked the options
 				p.result = tester.Play(p.sc, watch)
 				one <- p
 			}()

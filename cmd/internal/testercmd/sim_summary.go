@@ -1,6 +1,7 @@
 package testercmd
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -124,10 +125,7 @@ func formatCounts(counts []int, name func(int) string) string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, name(i)))
 		}
 	}
-	if len(parts) == 0 {
-		return "none"
-	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
 func printSimFailure(p *console.Printer, r *seedRun, replay string) {

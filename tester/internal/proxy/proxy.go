@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"context"
 	"errors"
 	"net"
 	"net/netip"
@@ -34,11 +35,13 @@ type Proxy struct {
 	newWires Hands
 	work     sync.WaitGroup
 
+	ctx   context.Context // ends with Close
+	stop  context.CancelFunc
+	turns chan struct{} // has an element for each session
+
 	mu     sync.Mutex
-	to     netip.AddrPort        // guarded by mu; invalid until To is called
-	ends   map[net.Conn]struct{} // guarded by mu
-	closed bool                  // guarded by mu
-	passed int                   // number of connections; guarded by mu
+	to     netip.AddrPort // guarded by mu; invalid until To is called
+	passed int            // number of connections; guarded by mu
 }
 
 // Listen starts a proxy on a free port of 127.0.0.1. Until To is called, it closes every
@@ -48,7 +51,8 @@ func Listen(hands Hands) (*Proxy, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Proxy{listener: l, newWires: hands, ends: map[net.Conn]struct{}{}}
+	p := &Proxy{listener: l, newWires: hands, turns: make(chan struct{}, maxSessions)}
+	p.ctx, p.stop = context.WithCancel(context.Background())
 	p.work.Go(p.accept)
 	return p, nil
 }
@@ -72,15 +76,9 @@ func (p *Proxy) Sessions() int {
 
 // Close closes all connections and waits for the proxy's goroutines to exit.
 func (p *Proxy) Close() error {
-	p.mu.Lock()
-	p.closed = true
-	err := p.listener.Close()
-	for c := range p.ends {
-		_ = c.Close() // this ends its copies
-	}
-	p.mu.Unlock()
-	p.work.Wait()
-	return err
+	p.stop()
+	defer p.work.Wait()
+	return p.listener.Close()
 }
 
 func (p *Proxy) accept() {
@@ -100,32 +98,29 @@ func (p *Proxy) accept() {
 // open starts to serve a connection, if there is room and an address.
 func (p *Proxy) open(c net.Conn) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.closed || !p.to.IsValid() || len(p.ends) >= 2*maxSessions {
+	to := p.to
+	p.mu.Unlock()
+	if !to.IsValid() || len(p.turns) == maxSessions {
 		_ = c.Close()
 		return
 	}
-	p.ends[c] = struct{}{}
-	to := p.to
+	p.turns <- struct{}{}
 	p.work.Go(func() { p.serve(c, to) })
 }
 
 // serve passes on one connection.
 func (p *Proxy) serve(c net.Conn, to netip.AddrPort) {
-	defer p.end(c)
+	defer func() { <-p.turns }()
+	defer c.Close()
 	d := net.Dialer{Timeout: dialTimeout}
-	far, err := d.Dial("tcp4", to.String())
+	far, err := d.DialContext(p.ctx, "tcp4", to.String())
 	if err != nil {
 		return
 	}
+	defer context.AfterFunc(p.ctx, func() { _ = errors.Join(c.Close(), far.Close()) })() // this ends the copies
 	p.mu.Lock()
-	if p.closed {
-		_ = far.Close()
-	}
-	p.ends[far] = struct{}{}
 	p.passed++
 	p.mu.Unlock()
-	defer p.end(far)
 	there, back := p.newWires()
 	var copying sync.WaitGroup
 	copying.Go(func() { pass(far, c, there) })
@@ -152,12 +147,4 @@ func pass(dst, src net.Conn, w Wire) {
 			return
 		}
 	}
-}
-
-// end closes one end and forgets it.
-func (p *Proxy) end(c net.Conn) {
-	_ = c.Close()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.ends, c)
 }

@@ -24,19 +24,13 @@ const (
 	maxLatency    = 10 * time.Second
 )
 
-// exampleArguments shows the syntax of each kind in error messages.
+// exampleArguments shows the syntax of a kind in error messages, unless that is a single host.
 var exampleArguments = map[Kind]string{
-	Split:   "host-1 | host-2 host-3",
-	Cut:     "host-1 host-2",
-	Loss:    "20%",
-	Slow:    "host-1 256kbit/s",
-	Delay:   "host-1 100ms 20ms",
-	Freeze:  "host-1",
-	Kill:    "host-1",
-	Address: "host-1",
-	Reset:   "host-1",
-	Restart: "host-1",
-	Power:   "host-1",
+	Split: "host-1 | host-2 host-3",
+	Cut:   "host-1 host-2",
+	Loss:  "20%",
+	Slow:  "host-1 256kbit/s",
+	Delay: "host-1 100ms 20ms",
 }
 
 // separators lets hosts be separated by commas, and makes the spaces around a bar optional.
@@ -173,7 +167,7 @@ func (f *fault) parse(words []string, count int) error {
 		return fmt.Errorf("%s cannot be applied to the workload: only split, cut, loss, slow and delay can", f.Kind)
 	}
 	if err := f.parseArguments(words[1:], count); err != nil {
-		return fmt.Errorf("%w (example: %s %s)", err, f.Kind, exampleArguments[f.Kind])
+		return fmt.Errorf("%w (example: %s %s)", err, f.Kind, cmp.Or(exampleArguments[f.Kind], "host-1"))
 	}
 	return nil
 }

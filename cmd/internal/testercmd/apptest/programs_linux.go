@@ -138,14 +138,7 @@ func (l *lab) stopHost(ctx context.Context, h *host) {
 
 // haveStopped reports whether awaitStopped would return immediately.
 func haveStopped(processes []*process) bool {
-	for _, p := range processes {
-		select {
-		case <-p.stopping:
-		default:
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(processes, func(p *process) bool { return !clock.IsClosed(p.stopping) })
 }
 
 // awaitStopped waits for processes for which stopHost has been called.

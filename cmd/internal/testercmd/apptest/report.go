@@ -19,15 +19,11 @@ const (
 
 // A Report is the result of a test.
 type Report struct {
-	Config     Config
-	Began      time.Time
-	Took       time.Duration
-	Checks     []report.Check // the results of the programs, and of the other commands that finished
-	Output     []Event        // the last output of the check, or of Config.Ready if that did not pass
-	Record     *Plan          // the faults that occurred, with their real times
-	Edited     []string       // the paths below Config.Dir that are known to have been changed from outside
-	Incomplete string         // why the test did not finish, or ""
-	Warning    string         // a caveat about the verdict, or ""
+	Config  Config
+	Began   time.Time
+	Took    time.Duration
+	Warning string // a caveat about the verdict, or ""
+	outcome
 
 	count   int
 	sources map[string]*excerpt

@@ -40,12 +40,12 @@ type message struct {
 
 // An outcome is the result of a test.
 type outcome struct {
-	Checks     []report.Check
-	Output     []Event  // the last output of the check, or of Config.Ready if that did not pass
-	Record     *Plan    // the faults that occurred
-	Edited     []string // see Report
-	Incomplete string   // why the test did not finish
-	SetupError string   // why the test could not start
+	Checks     []report.Check // the results of the programs, and of the other commands that finished
+	Output     []Event        // the last output of the check, or of Config.Ready if that did not pass
+	Record     *Plan          // the faults that occurred, with their real times
+	Edited     []string       // the paths below Config.Dir that are known to have been changed from outside
+	Incomplete string         // why the test did not finish, or ""
+	SetupError string         // why the test could not start
 }
 
 // Run runs a test, and passes each event to onEvent as it happens. It returns an error only if the
@@ -80,11 +80,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 		return nil, fmt.Errorf("%w: %s", ErrUnsupported, result.SetupError)
 	}
 	r.Took = time.Since(r.Began)
-	r.Checks = result.Checks
-	r.Output = result.Output
-	r.Record = result.Record
-	r.Edited = result.Edited
-	r.Incomplete = result.Incomplete
+	r.outcome = *result
 	if r.OK() && cfg.Workload != "" && len(r.Record.Faults) == 0 { // It may never have reached its injections.
 		r.Warning = strings.TrimPrefix(r.Warning+"; no fault occurred: none was scheduled, and the workload injected none", "; ")
 	}

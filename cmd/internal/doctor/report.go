@@ -25,14 +25,8 @@ type jsonReport struct {
 
 // writeReport prints the findings first, then the facts behind them.
 func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) error {
-	connected := 0
-	for _, p := range r.Peers {
-		if p.ReachesUs && p.Reached {
-			connected++
-		}
-	}
 	out.Linef("Observed the mesh for %s as %s: %s, %s heard.", console.FormatDuration(r.Uptime),
-		console.NameWithID(r.Name, r.ID)+console.OfMember(r.Name, r.Member), counted(connected, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
+		console.NameWithID(r.Name, r.ID)+console.OfMember(r.Name, r.Member), counted(len(connectedPeers(r)), "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
 	if len(r.Findings) == 0 {
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}

@@ -1,6 +1,7 @@
 package rostercmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -127,9 +128,5 @@ func keyOf(text string) (curve.Listed, error) {
 	case failed != nil:
 		return curve.Listed{}, failed
 	}
-	name := c.Metadata("name")
-	if name == "" {
-		name = filepath.Base(text)
-	}
-	return curve.Listed{Key: c.PublicKey(), Name: name}, nil
+	return curve.Listed{Key: c.PublicKey(), Name: cmp.Or(c.Metadata("name"), filepath.Base(text))}, nil
 }

@@ -1,10 +1,12 @@
 package rostercmd
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -25,10 +27,8 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 	if err != nil && !disk.MayCreate(string(r), err) {
 		return false, err
 	}
-	for _, l := range all {
-		if l.Key == who.Key {
-			return false, nil
-		}
+	if slices.ContainsFunc(all, func(l curve.Listed) bool { return l.Key == who.Key }) {
+		return false, nil
 	}
 	if !disk.IsDir(string(r)) {
 		text, err := r.lines()
@@ -37,10 +37,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 		}
 		return true, writeLines(string(r), append(text, who.String()))
 	}
-	name := who.Name
-	if name == "" {
-		name = hex.EncodeToString(who.Key[:8])
-	}
+	name := cmp.Or(who.Name, hex.EncodeToString(who.Key[:8]))
 	if name != filepath.Base(name) || name[0] == '.' || strings.HasSuffix(name, "_secret") {
 		return false, console.Usagef("name %q cannot be used as a file name in %s: choose another", name, r)
 	}
@@ -87,9 +84,7 @@ func (r keyringFile) revoke(is func(curve.Listed) bool) (revoked []curve.Listed,
 			continue
 		}
 		named := func(l curve.Listed) bool {
-			if l.Name == "" {
-				l.Name = f.Name() // as LoadKeys does
-			}
+			l.Name = cmp.Or(l.Name, f.Name()) // as LoadKeys does
 			return is(l)
 		}
 		here, err := r.revokeIn(filepath.Join(string(r), f.Name()), named, true)

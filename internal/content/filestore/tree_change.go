@@ -133,6 +133,8 @@ func (t *Tree) Remove(ctx context.Context, r tree.Removal) error {
 			return t.move(name, r.Action)
 		case r.Kind == tree.Dir:
 			return t.removeDir(name)
+		case r.Kind == tree.Gone && t.Receipts.Get(name).IsTombstone(): // Its directory has been moved out of the way.
+			return nil
 		}
 		return t.removeFile(ctx, name)
 	})

@@ -66,22 +66,20 @@ func NewPlan(source Listing, local []Local, policy *Policy) *Plan {
 	}
 	pairs, unmatched := match(source, local)
 	p.findContent(pairs, local)
-	var surplus []*Local
 	for _, l := range slices.Backward(unmatched) {
-		switch above := p.nearest(l.Name); {
-		case l.Kind != Gone && above.Kind != Unknown && (above.Name == l.Name || above.Kind != Dir):
-			p.addObstacle(l, above)
-		default:
-			surplus = append(surplus, l)
+		if wanted := p.obstructedBy(l); wanted != nil {
+			p.addObstacle(l, wanted)
 		}
 	}
 	for _, pair := range pairs {
 		p.addEntry(pair)
 	}
-	for _, l := range surplus {
-		if p.removes(l) {
+	for _, l := range slices.Backward(unmatched) {
+		switch {
+		case !p.isSurplus(l):
+		case p.removes(l):
 			p.isEmptied[Parent(l.Name)] = true
-		} else if l.Kind != Gone {
+		case l.Kind != Gone:
 			p.stays[Parent(l.Name)] = true
 			p.Hold(l.Name)
 		}
@@ -162,6 +160,26 @@ func (p *planner) nearest(name string) *Entry {
 	return p.source[0]
 }
 
+// obstructedBy returns the entry of the source that needs the place of an unmatched one, or nil.
+func (p *planner) obstructedBy(l *Local) *Entry {
+	if above := p.nearest(l.Name); l.Kind != Gone && above.Kind != Unknown && (above.Name == l.Name || above.Kind != Dir) {
+		return above
+	}
+	return nil
+}
+
+// isSurplus reports whether an unmatched entry is not cleared as an obstacle, and is only something that the source
+// lacks. That includes the entries of a directory that blocks a file.
+func (p *planner) isSurplus(l *Local) bool {
+	wanted := p.obstructedBy(l)
+	return wanted == nil || (wanted.Name != l.Name && p.inTheWay[wanted.Name] == Keep && p.mayStore(wanted))
+}
+
+// mayStore reports whether this round may make room for an entry.
+func (p *planner) mayStore(e *Entry) bool {
+	return !p.Ignores(e.Name, e.Kind == Dir) && p.IsDue(e.Name) && !p.mustWait(Pair{Entry: e})
+}
+
 // Hold keeps the directories of a name from gaining permissions.
 func (p *Plan) Hold(name string) {
 	for name != "" && !p.IsHeld[Parent(name)] {
@@ -201,13 +219,11 @@ func (p *planner) removes(l *Local) bool {
 }
 
 // addObstacle adds an entry that has the name of wanted, or is below that name. The sender's copies there are
-// deleted, and the rest is moved as a whole. If anything must stay, nothing is changed.
+// deleted, and the rest is moved as a whole. If anything must stay, nothing is cleared.
 func (p *planner) addObstacle(l *Local, wanted *Entry) {
 	action := p.obstacle(l, false)
 	switch {
-	case l.IsPinned || p.Ignores(l.Name, l.Kind == Dir) || p.Ignores(wanted.Name, wanted.Kind == Dir):
-		action = Keep
-	case !p.IsDue(wanted.Name) || p.mustWait(Pair{Entry: wanted}):
+	case l.IsPinned || p.Ignores(l.Name, l.Kind == Dir) || !p.mayStore(wanted):
 		action = Keep
 	case l.Kind == Dir && !l.IsStranded() && (l.Owner == Own || (action == Keep && p.isEmptied[l.Name])):
 		action = Delete // Only an empty one is, so nothing is lost.

@@ -325,3 +325,17 @@ func TestAnotherSourceLosesStrandedFilesButNoDirectory(t *testing.T) {
 		check.Equal(t, "it loses a file", NewPlan(Listing{dir("")}, local, plainPolicy()).Loses(), want)
 	}
 }
+
+func TestADirectoryThatBlocksAFileLosesItsSurplusCopies(t *testing.T) {
+	local, policy := copyOf(Listing{dir(""), dir("d"), dir("d/empty"), file("d/excluded", 2), file("d/old", 3)}), plainPolicy()
+	policy.Ignores = func(name string, _ bool) bool { return name == "d/excluded" }
+	for kind, want := range map[Kind][]string{File: {"d/old", "d/empty"}, Fresh: nil} {
+		source := Listing{dir(""), file("d", 4)}
+		source[1].Kind = kind
+		var deleted []string
+		for _, r := range NewPlan(source, local, policy).Delete {
+			deleted = append(deleted, r.Name)
+		}
+		check.Equal(t, "the deletions", deleted, want)
+	}
+}

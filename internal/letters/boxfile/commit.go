@@ -263,8 +263,9 @@ func (f *File) warnOnce(message string, args ...any) {
 func (t *Tx) write(changes []*change) error {
 	f := t.file
 	isTroubled := f.troubled.Load()
+	isTight := !t.disk.isRoomy(0) && !t.isHeld && t.squeeze == 0
 	var before int64
-	if isTroubled {
+	if isTroubled || isTight {
 		before = t.changes()
 	}
 	err := t.limitLog()
@@ -274,6 +275,9 @@ func (t *Tx) write(changes []*change) error {
 		}
 	}
 	if err == nil {
+		if isTight { // Scattered rows log far more than their size. A change that may not fit is repeated with an empty log.
+			t.logged = max(t.logged, (t.changes()-before)*pagesPerRow*f.pageBytes)
+		}
 		err = t.checkGrowth()
 	}
 	if err != nil {

@@ -32,6 +32,8 @@ const (
 	keptOutcomes = 2000
 	// rowBytes is about the size of a row and its index entries, without the body.
 	rowBytes = 256
+	// pagesPerRow is how many pages change with a row, in its table and the indexes.
+	pagesPerRow = 8
 	// maxBody is the size of the largest letter.
 	maxBody = 16 << 20
 )

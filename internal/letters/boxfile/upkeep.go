@@ -67,7 +67,7 @@ const (
 
 // batchRows returns the number of rows whose pages fit in the log, even if they are scattered.
 func (t *Tx) batchRows() int64 {
-	return max(1, t.disk.reserve()/(8*t.file.pageBytes)>>(4*t.squeeze))
+	return max(1, t.disk.reserve()/(pagesPerRow*t.file.pageBytes)>>(4*t.squeeze))
 }
 
 // batchBytes limits the total cost of a batch.

@@ -70,7 +70,7 @@ func (tx *Tx) Delete(key string) { tx.put(key, "") }
 
 func (tx *Tx) stored() *record.Content {
 	if tx.content == nil {
-		panic("lease: a Tx was used after its function had returned")
+		panic("lease: a Tx was used after its function had returned") //nolint:forbidigo // Nothing could return the error, and a write would be lost.
 	}
 	return tx.content
 }

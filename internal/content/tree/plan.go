@@ -191,15 +191,13 @@ func (p *Plan) Hold(name string) {
 // removes adds the removal of an entry that the source lacks, or reports that it stays. Those in a directory must
 // come before it.
 func (p *planner) removes(l *Local) bool {
-	above, action := p.nearest(l.Name), Keep
+	above, action := p.nearest(l.Name), Delete
 	switch {
 	case above.Kind == Unknown || p.Ignores(l.Name, l.Kind == Dir) || p.stays[l.Name]:
 		return false
 	case l.Kind == Gone && !p.IsDue(l.Name):
 		return false
-	case l.Kind == Gone:
-		action = Delete
-	default:
+	case l.Kind != Gone:
 		action = p.surplus(l, p.isEmptied[l.Name])
 	}
 	// What the mirror has delivered is not a hotfix. It may have left the source while its directory could not be seen.

@@ -76,6 +76,8 @@ func TestFleetGuide(t *testing.T) {
 	readPage(t, "docs/guide/devices.md")
 	readPage(t, "docs/guide/device-programs.md")
 	readPage(t, "docs/testdata/fleet.sh")
+	readPage(t, "docs/testdata/hosts.sh")
+	readPage(t, "packaging/scripts/install-firmware")
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "testdata/fleet.sh", filepath.Join(zyreDir(t), "zyre"))

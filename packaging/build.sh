@@ -88,6 +88,7 @@ for target in "${targets[@]}"; do
 	suffix=${VERSION}_${GOOS}_${GOARCH/%arm/armv6}
 	if [[ $GOOS == linux ]]; then
 		install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
+		install -D packaging/scripts/install-firmware "$work/zyre-device_$suffix/scripts/install-firmware"
 	fi
 	if [[ $GOARCH == mips* ]]; then # Routers have little flash, so they get only the smallest build.
 		GOFLAGS="$GOFLAGS $(packaging/mips-flags.sh)" archive zyre-device "zyre-device_$suffix"

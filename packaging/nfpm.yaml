@@ -16,6 +16,7 @@ contents:
   - { src: dist/build/package/zyre, dst: /usr/bin/zyre }
   - { src: dist/build/package/scripts/forward-file, dst: /usr/bin/forward-file }
   - { src: dist/build/package/scripts/forward-journal, dst: /usr/bin/forward-journal }
+  - { src: dist/build/package/scripts/install-firmware, dst: /usr/bin/install-firmware }
   - { src: dist/build/package/scripts/ship-log, dst: /usr/bin/ship-log }
   - { src: dist/build/package/man/, dst: /usr/share/man/man1/, type: tree }
   - { src: dist/build/package/completions/zyre.bash, dst: /usr/share/bash-completion/completions/zyre }

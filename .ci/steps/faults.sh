@@ -38,6 +38,24 @@ step_powercut() {
 	run_tests -parallel 16 ./cmd/internal/suite/powercut -program "$scratch/zyre"
 }
 
+# firmware: runs packaging/scripts/install-firmware with bad firmware and power cuts, on a model of a board, and with
+# RAUC on six devices. A fleet that follows the last release's guide upgrades itself to that script, and back.
+step_firmware() {
+	need_linux || return 0
+	ZYRE_TEST_LONG=1 run_tests ./docs -run InstallFirmware -power-cuts
+	need_root && need ip iproute2 && need pgrep procps && need busybox busybox && need openssl openssl &&
+		need dbus-daemon dbus-daemon && need rauc rauc && need mksquashfs squashfs-tools || return 0
+	if ! losetup --find >/dev/null; then
+		skip "this system has no loop devices"
+		return
+	fi
+	build_zyre
+	docs/testdata/firmware.sh "$scratch/zyre"
+	build_release || return 0
+	local release=$scratch/releases/${released:0:7}
+	docs/testdata/firmware.sh "$scratch/zyre" "$release" "$release-devices.md"
+}
+
 # kills: kills programs that transfer files at random points. They run in a separate network namespace, so
 # that the bytes on loopback can be counted. Runs only on request, because it takes twenty minutes; step long
 # kills them a few times.

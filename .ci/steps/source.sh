@@ -63,6 +63,7 @@ step_packages() {
 			[[ -x $root/${file##*/} ]] || die "$root/${file##*/} is not executable"
 		done
 	done
+	bsdtar -xOf "$dir"/dist/zyre-device_*.tar.gz '*/scripts/install-firmware' | cmp - "$dir/packaging/scripts/install-firmware"
 	for root in "$dir"/{deb,rpm}/usr/lib/systemd/system "$dir/archive/systemd"; do
 		diff -r "$dir/packaging/systemd" "$root"
 	done

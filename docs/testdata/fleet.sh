@@ -14,114 +14,21 @@ guide=$(<"$(dirname "$0")/../guide/devices.md") idle=${2:-0} kind=${3:-idle}
 programs=$(<"$(dirname "$0")/../guide/device-programs.md")
 # shellcheck source=/dev/null
 . "$(dirname "$0")/idle.sh"
-exec 3<"$1"
-lab=/tmp # The mount hides it only from this script.
-mount -t tmpfs -o mode=755 lab $lab
-cd $lab
-mkdir bin
+exec 3<"$1" 4<"$(dirname "$0")/../../packaging/scripts/install-firmware"
+# shellcheck source=docs/testdata/hosts.sh
+. "$(dirname "$0")/hosts.sh"
 cat <&3 >bin/zyre
-exec 3<&-
-trap '[ $? = 0 ] || tail -n 20 $lab/*.log $lab/*/lib/*.log' EXIT
+cat <&4 >install-firmware
+exec 3<&- 4<&-
+chmod +x bin/zyre
 
-cat >bin/systemctl <<'END'
-#!/bin/bash
-# run runs a unit's ExecStart with its user, directory, environment and restart policy.
-run() {
-	setting() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
-	condition=$(setting ConditionPathExists) command=$(setting ExecStart) user=$(setting User)
-	[ -e "${condition:-/}" ] || return 0
-	[ -z "$(setting StateDirectory)" ] || chown -R "$user:" "/var/lib/$(setting StateDirectory)"
-	cd "$(setting WorkingDirectory)"
-	while :; do
-		env -i PATH="$PATH" HOME="$(getent passwd "$user" | cut -d: -f6)" $(setting Environment) \
-			setpriv --reuid "$user" --regid "$user" --init-groups sh -c "exec ${command//\$\$/\$}" &
-		trap 'kill $!; wait; exit' TERM
-		wait $! && [ "$(setting Restart)" != always ] && return
-		sleep "$(setting RestartSec)" &
-		wait $!
-	done
-}
-case "$1 ${2-}" in
-"enable --now") "$0" enable "${@:3}" && "$0" start "${@:3}" ;;
-enable*) echo "${@:2}" >>/etc/enabled ;;
-start*)
-	for unit in "${@:2}"; do
-		[ -e "/proc/$(cat "/var/lib/$unit.pid" 2>/dev/null || echo none)/cwd" ] && continue
-		run >>"/var/lib/$unit.log" 2>&1 </dev/null &
-		echo $! >"/var/lib/$unit.pid"
-	done
-	;;
-halt*)
-	for pid in $(cat /var/lib/*.pid); do kill "$pid" 2>/dev/null && tail --pid "$pid" -s 0.1 -f /dev/null; done
-	rm /var/lib/*.pid
-	;;
-reboot*) touch /etc/board/reboot ;;
-esac
+cat >board <<'END'
+slot() { sha256sum /etc/board/firmware | cut -c 1-64; }
+is_running() { [ "$(slot)" = "$ZYRE_FILE_SHA256" ]; }
+flash() { [ "$(head -n 1 "$1")" != bad ] && cp "$1" /etc/board/firmware; }
+commit() { :; }
+fall_back() { :; }
 END
-cat >bin/sudo <<'END'
-#!/bin/sh
-[ "$1" = -u ] || exec "$@"
-user=$2 && shift 2
-HOME=$(getent passwd "$user" | cut -d: -f6) exec setpriv --reuid "$user" --regid "$user" --init-groups "$@"
-END
-cat >bin/flash <<'END'
-#!/bin/sh
-[ "$(head -n 1 "$1")" != bad ] && cp "$1" /etc/board/firmware
-END
-cat >bin/running-firmware-is <<'END'
-#!/bin/sh
-sha256sum /etc/board/firmware | grep -q "^$1"
-END
-chmod +x bin/*
-
-# block prints the guide's first example that contains a text, or else a command that fails.
-block() {
-	awk -v want="$1" '/^```/ { if (inside && index(text, want)) { printf "%s", text; found = 1; exit } inside = !inside; text = ""; next }
-		{ text = text $0 "\n" } END { if (!found) print "echo the guide has no example with " want "; exit 1" }' <<<"$guide"
-}
-
-# on runs a command on a host.
-declare -A pids
-on() {
-	nsenter -t "${pids[$1]}" -n -m env -i -C "$lab/$1/home" \
-		HOME="$lab/$1/home" PATH=/usr/local/bin:$lab/bin:/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
-}
-
-# follow runs one of the guide's examples on a host.
-follow() { on "$1" sh -ec "$(block "$2")"; }
-
-# save saves the guide's files for a host, whose paths are in their first comments.
-save() {
-	sed -n "s|^# \(/[^ ]*\) $2\$|\1|p" <<<"$guide" | while read -r path; do
-		block "# $path $2" | on "$1" tee "$path" >/dev/null
-	done
-}
-
-# await repeats a command until its output matches a pattern, and prints that output. Error messages can match too.
-await() {
-	local output deadline=$((SECONDS + 90))
-	until output=$("${@:2}" 2>&1 || true) && grep -Eqz "$1" <<<"$output"; do
-		((SECONDS < deadline)) || { echo "nothing matches $1 in: $output" && exit 1; }
-		sleep 1
-	done
-	echo "$output"
-}
-
-# host creates a host with an empty /etc, /opt, /var/lib and /usr/local/bin, and a serial number.
-host() {
-	mkdir -p "$1"/{etc/systemd/system,lib,bin,opt/sensor,home,firmware/devicetree/base}
-	echo root:x:0:0::/root:/bin/sh >"$1/etc/passwd"
-	echo root:x:0: >"$1/etc/group"
-	echo "USERGROUPS_ENAB yes" >"$1/etc/login.defs"
-	echo "127.0.0.1 localhost" >"$1/etc/hosts"
-	printf '%s\0' "$1" >"$1/firmware/devicetree/base/serial-number"
-	unshare --net --mount sh -ec "mount --bind $1/etc /etc; mount --bind $1/lib /var/lib; mount --bind $1/bin /usr/local/bin
-		mount --bind $1/opt /opt; mount --bind $1/firmware /sys/firmware; echo ready >$1/state; exec sleep infinity" &
-	pids[$1]=$!
-	await ready cat "$1/state" >/dev/null
-	ip link add "$1" up master lan type veth peer name eth0 netns "${pids[$1]}"
-	on "$1" sh -ec "ip link set lo up; ip address add 10.0.0.${#pids[@]}/24 broadcast + dev eth0; ip link set eth0 up"
-}
 
 # reflash gives a device the guide's image, with firmware 1.0.
 reflash() {
@@ -130,7 +37,8 @@ reflash() {
 	install -d -m 777 "$1/etc/board"
 	echo 1.0 | install -m 666 /dev/stdin "$1/etc/board/firmware"
 	ln -f bin/zyre "$1/home/zyre-device"
-	cp code "$1/home"
+	cp code install-firmware "$1/home"
+	install -D -m 644 board "$1/etc/default/install-firmware"
 	save "$1" "in the image"
 	follow "$1" "# in the image, as root"
 }
@@ -150,24 +58,11 @@ reboots() {
 	done
 }
 
-# invite follows an example that waits for devices, and uninvite interrupts it.
-invite() {
-	: >invite.log
-	on owner setsid sh -ec "echo \$\$ >$lab/inviter; $(block "$1")" >invite.log 2>&1 &
-	await '[0-9A-Z]{4}(-[0-9A-Z]{4}){5,}' cat invite.log
-}
-uninvite() {
-	kill -- "-$(<inviter)" 2>/dev/null || true
-	await "No such process" kill -0 -- "-$(<inviter)" >/dev/null
-}
-
 # release rolls out a firmware with the given version.
 release() {
 	{ echo "$1" && seq 200000; } >gw1/home/fw-1.1.bin
 	follow gw1 fw.new
 }
-
-summary() { await "$1" follow owner "zyre inventory --all --summary"; }
 
 # time_until runs a command, and prints how long it takes until a condition holds.
 time_until() {
@@ -192,15 +87,9 @@ add_programs() {
 	await '^lamp-A17 1 ' cat gw1/lib/zyre/history.txt
 }
 
-ip link add lan up type bridge
 for name in owner gw1 A17 B42 gw2; do host $name; done
-follow owner "zyre roster init"
-mv owner/home/gw1 gw1/home
-save gw1 "on the gateway"
-follow gw1 "enable --now"
-await 'gw1 +gateway +here' follow owner "zyre roster list"
-
-invite "--count 50" | grep -Eo '[0-9A-Z]{4}(-[0-9A-Z]{4}){5,}' | sed -n 1p >code
+start_gateway
+invite_devices
 for name in A17 B42; do
 	reflash $name
 	boot $name

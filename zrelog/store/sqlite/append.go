@@ -14,10 +14,17 @@ const microsPerMinute = 60_000_000
 
 // Append implements store.Store, in one transaction.
 func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
-	return s.write(ctx, func(ctx context.Context, w *writer) error {
+	var sealed []block.Block
+	err := s.write(ctx, func(ctx context.Context, w *writer) error {
 		w.addsRecords = true
-		return w.append(ctx, records)
+		err := w.append(ctx, records)
+		sealed = w.sealed
+		return err
 	})
+	for i := 0; i < len(sealed) && err == nil; i++ {
+		s.mergePile(ctx, &sealed[i]) // One for each block is enough to keep up, and limits the delay.
+	}
+	return err
 }
 
 func (w *writer) append(ctx context.Context, records []zrelog.Record) error {

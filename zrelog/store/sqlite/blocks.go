@@ -108,6 +108,7 @@ func (w *writer) takeBlock(ctx context.Context, id int64) (records []*block.Reco
 	}
 	decoded, isIntact := new(block.Decoder).Decode(&b)
 	if !isIntact {
+		w.damaged[id] = true
 		return nil, false, nil
 	}
 	records = make([]*block.Record, len(decoded))
@@ -138,6 +139,9 @@ func (w *writer) insertBlocks(ctx context.Context, ids *counter, blocks ...block
 		}
 		if err != nil {
 			return err
+		}
+		if b.Summaries != nil {
+			w.sealed = append(w.sealed, block.Block{Oldest: b.Oldest, Newest: b.Newest})
 		}
 	}
 	return nil

@@ -150,6 +150,18 @@ func (c *criteria) micros() (first, last int64) {
 	return first, last
 }
 
+// begin returns the place after which the result starts.
+func (c *criteria) begin() store.Cursor {
+	at, last := c.micros()
+	if !c.isOldestFirst {
+		at = last
+	}
+	if at == c.after.At {
+		return c.after
+	}
+	return c.before(at)
+}
+
 // kinds returns a bit for each kind of block that can have a match.
 func (c *criteria) kinds() (bits int64) {
 	if len(c.events) == 0 {

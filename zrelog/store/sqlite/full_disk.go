@@ -34,6 +34,7 @@ func (s *Store) adoptReserve() {
 func (s *Store) transact(ctx context.Context, work func(context.Context, *writer) error) (err error) {
 	s.w.addsRecords = false
 	for range 2 {
+		s.w.sealed = nil
 		err = s.wrapError(writeTx(ctx, s.w.conn, func() error {
 			if err := s.w.updateLayout(ctx); err != nil {
 				return err

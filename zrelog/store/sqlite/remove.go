@@ -163,7 +163,7 @@ func (w *writer) rewriteWithout(ctx context.Context, blocks map[int64]bool, remo
 		if err != nil {
 			return err
 		}
-		if !isIntact { // It was just read in this transaction.
+		if !isIntact {
 			return store.ErrCorrupt
 		}
 		kept = append(kept, slices.DeleteFunc(records, func(r *block.Record) bool {

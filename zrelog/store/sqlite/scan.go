@@ -83,18 +83,25 @@ func (s *scan) run(ctx context.Context, v view) error {
 
 func (s *scan) readAll(ctx context.Context, sources []source) error {
 	var previous store.Cursor
+	begin := s.begin()
+	lead := 0 // the parts that were read since begin, less those that start before it
 	for ctx.Err() == nil {
 		next, start, err := s.earliest(ctx, sources)
 		if next == nil || s.isBeyondEnd(start) {
 			return err
 		}
-		// Only a place after that of the previous part shows progress, and is sure to be after s.after.
-		hasAdvanced := !previous.IsZero() && start != previous && (s.after.IsZero() || s.compare(start, s.after) > 0)
+		// The next page reads the overlapping parts again, so this one must get as far as it has had to go back.
+		hasAdvanced := !previous.IsZero() && start != previous && s.compare(start, begin) > 0 && lead >= 0
 		if hasAdvanced && !s.deadline.IsZero() && !time.Now().Before(s.deadline) {
 			s.stop = start
 			return nil
 		}
 		previous = start
+		if s.compare(start, begin) < 0 {
+			lead--
+		} else {
+			lead++
+		}
 		p, err := next.read(ctx)
 		if err != nil {
 			return err

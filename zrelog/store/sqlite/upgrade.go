@@ -19,12 +19,20 @@ const (
 // upgradeBackoff is the delay after a step has failed, as on a full disk.
 var upgradeBackoff = backoff.Policy{First: 5 * time.Second, Max: 10 * time.Minute}
 
-// startUpgrade upgrades the log to version 4 in the background, unless that is done.
+// startUpgrade upgrades the log to version 4 in the background. If that is done, it merges the piles that Append has left.
 func (s *Store) startUpgrade(ctx context.Context) {
+	ctx, s.stopUpgrade = context.WithCancel(context.WithoutCancel(ctx))
 	if s.w.layout.isUpgraded() {
+		all := &block.Block{Newest: block.MaxMicros}
+		if pile, _ := s.w.widestPile(ctx, all); pile != nil { // The next query reports an error.
+			s.upgrading.Go(func() {
+				for s.mergePile(ctx, all) {
+					_ = clock.Sleep(ctx, upgradePause) // The next step fails too.
+				}
+			})
+		}
 		return
 	}
-	ctx, s.stopUpgrade = context.WithCancel(context.WithoutCancel(ctx))
 	s.isUpgrading.Store(s.begin(ctx) == nil) // before the first records arrive
 	s.upgrading.Go(func() { s.upgrade(ctx) })
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
@@ -27,12 +28,14 @@ type writer struct {
 	// layout is that of the current transaction, or of the last one.
 	layout layout
 
-	addsRecords bool // in the current transaction
+	addsRecords bool           // in the current transaction
+	sealed      []block.Block  // the periods of the blocks that it has sealed
+	damaged     map[int64]bool // the blocks that could not be taken
 }
 
 // newWriter opens a log, or creates one.
 func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
-	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, log: o.Logger}
+	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, damaged: map[int64]bool{}, log: o.Logger}
 	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
 		if _, err := disk.PrepareDatabase(path); err != nil {

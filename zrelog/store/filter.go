@@ -42,7 +42,8 @@ type Filter struct {
 	// other scripts without spaces, parts of words also match. See Terms. The SQLite and PostgreSQL
 	// stores match words that are in double quotes, or joined by punctuation as in 10.0.0.7, only if
 	// they are adjacent and in order. They match key=value only if the words are in that key's value,
-	// in an attribute or in logfmt or JSON inside a text.
+	// in an attribute or in logfmt or JSON inside a text. They also find a number in the attributes that
+	// have its value, so 19.90 finds 19.9.
 	Text string
 	// Not makes the SQLite and PostgreSQL stores leave out the records that any of these searches would find as Text.
 	Not []string

@@ -101,6 +101,11 @@ func attributes(r *zrelog.Record, pal console.Palette) string {
 
 // value formats an attribute value, quoting it if it would be ambiguous.
 func value(v any) string {
+	if _, isFloat := v.(float64); isFloat {
+		var f jsonFormatter // Unlike package fmt, it has an exponent only for extreme values.
+		f.value(v)
+		return string(f.line)
+	}
 	text, ok := v.(string)
 	if !ok {
 		return console.Escape(fmt.Sprint(v))

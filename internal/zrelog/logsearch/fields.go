@@ -23,7 +23,10 @@ type Fields struct {
 }
 
 // A field consists of its path, from start, and its value. The path differs from that of the previous field from fresh on.
-type field struct{ start, fresh, value, end int }
+type field struct {
+	start, fresh, value, end int
+	isLiteral                bool // not a string
+}
 
 // Set replaces the fields with those of a record. content is its text as a JSON string, followed by a comma and the
 // result of store.AppendAttrs if it has attributes.
@@ -91,6 +94,7 @@ func (f *Fields) addValue(json []byte) (rest []byte) {
 		literal = nil
 	}
 	f.add(literal)
+	f.list[len(f.list)-1].isLiteral = true
 	return json[end:]
 }
 
@@ -158,6 +162,6 @@ func (f *Fields) appendFolded(dst, text []byte) []byte {
 func (f *Fields) add(value []byte) {
 	start := len(f.folded)
 	f.folded = f.appendFolded(append(f.folded, f.path...), value)
-	f.list = append(f.list, field{start, start + f.kept, start + len(f.path), len(f.folded)})
+	f.list = append(f.list, field{start, start + f.kept, start + len(f.path), len(f.folded), false})
 	f.kept = len(f.path)
 }

@@ -5,7 +5,7 @@ import "bytes"
 // satisfy reports whether each condition holds in some field.
 func (f *Fields) satisfy(conditions []condition) bool {
 	for i := range conditions {
-		if !f.satisfyOne(&conditions[i]) {
+		if !f.satisfyOne(&conditions[i]) && !f.hasNumber(&conditions[i]) {
 			return false
 		}
 	}

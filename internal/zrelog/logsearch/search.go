@@ -41,11 +41,12 @@ type condition struct {
 	key       []byte
 	dottedKey []byte // as it occurs in the path of a field
 	phrase    []Term
-	anchor    []byte // occurs in every field in which the condition holds
+	anchor    []byte   // occurs in every field in which the phrase occurs
+	spellings []string // other ways to write a number; an attribute that is one of them needs no phrase
 }
 
-func newCondition(key string, phrase []Term) condition {
-	c := condition{phrase: phrase}
+func newCondition(key string, phrase []Term, spellings ...string) condition {
+	c := condition{phrase: phrase, spellings: spellings}
 	for _, term := range phrase {
 		c.considerAnchor(term.Word)
 	}
@@ -88,8 +89,11 @@ func New(text string, not []string) Search {
 
 // BeyondWords returns the part of a search that an index of words cannot decide.
 func BeyondWords(text string) Search {
-	isWord := func(c condition) bool { return c.key == nil && len(c.phrase) < 2 }
-	return Search{wanted: slices.DeleteFunc(parse(text), isWord)}
+	s := New(text, nil)
+	isWord := func(c condition) bool {
+		return c.key == nil && (len(c.phrase) == 0 || len(c.phrase) == 1 && s.Substitutes(string(c.phrase[0].Word)) == nil)
+	}
+	return Search{wanted: slices.DeleteFunc(slices.Clone(s.wanted), isWord)}
 }
 
 // IsZero reports whether s selects all records.
@@ -120,7 +124,8 @@ func (s Search) MatchesContent(scratch *Fields, content []byte) bool {
 	return scratch.satisfy(s.wanted) && !slices.ContainsFunc(s.unwanted, scratch.satisfy)
 }
 
-// Phrases returns sequences of adjacent words that every record that s selects has in its Fields.
+// Phrases returns sequences of adjacent words that every record that s selects has in its Fields, unless it has
+// Substitutes.
 func (s Search) Phrases() (all [][]Term) {
 	for _, c := range s.wanted {
 		all = append(all, c.phrase)
@@ -146,14 +151,14 @@ func parse(search string) (all []condition) {
 		token, isKey := strings.CutSuffix(rest[at[0]:at[1]], "=")
 		rest = rest[at[1]:]
 		if !isKey {
-			all = append(all, newCondition("", phraseOf(token)))
+			all = append(all, newCondition("", phraseOf(token), otherSpellings(token)...))
 			continue
 		}
 		key := strings.Trim(token, `"`)
 		value := rest[:valueLength([]byte(rest), endsLogfmtValue)]
 		rest = rest[len(value):]
 		if phrase := phraseOf(value); len(phrase) == 0 || value[0] == '"' {
-			all = append(all, newCondition(key, phrase))
+			all = append(all, newCondition(key, phrase, otherSpellings(value)...))
 		} else {
 			all = appendUnquoted(all, key, value)
 		}
@@ -162,12 +167,18 @@ func parse(search string) (all []condition) {
 
 // appendUnquoted appends the conditions for words that may occur in any order, unless punctuation joins them.
 func appendUnquoted(all []condition, key, text string) []condition {
-	for _, word := range phraseOf(text) {
-		all = append(all, newCondition(key, []Term{word}))
-	}
-	for _, joined := range joinedWords().FindAllString(text, -1) {
-		if phrase := phraseOf(joined); len(phrase) > 1 {
-			all = append(all, newCondition(key, phrase))
+	for token := range strings.FieldsSeq(text) {
+		if spellings := otherSpellings(token); len(spellings) > 0 {
+			all = append(all, newCondition(key, phraseOf(token), spellings...))
+			continue
+		}
+		for _, word := range phraseOf(token) {
+			all = append(all, newCondition(key, []Term{word}))
+		}
+		for _, joined := range joinedWords().FindAllString(token, -1) {
+			if phrase := phraseOf(joined); len(phrase) > 1 {
+				all = append(all, newCondition(key, phrase))
+			}
 		}
 	}
 	return all

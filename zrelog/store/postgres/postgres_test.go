@@ -99,6 +99,22 @@ func TestOpenRejectsADatabaseThatIsNotALog(t *testing.T) {
 	}
 }
 
+func TestANumberIsFoundByItsValue(t *testing.T) {
+	dsn := server(t)
+	s := open(t, dsn, postgres.Options{Schema: schema(t, dsn)})
+	if err := s.Append(t.Context(), []zrelog.Record{
+		{Time: 1e18, Text: "paid", Attrs: map[string]any{"a": 1234567.5, "b": 19.9, "c": 2e6}},
+		{Time: 1e18, Text: "19 2e 2345675e"},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]int{"a=1234567.5": 1, "19.90 paid": 1, "2000000": 1, "19.90 90": 0, "b=1234567.5": 0} {
+		if page, err := s.Query(t.Context(), store.Filter{Text: text}); err != nil || len(page.Entries) != want {
+			t.Errorf("%s finds %d records, want %d: %v", text, len(page.Entries), want, err)
+		}
+	}
+}
+
 func TestReaderCannotWrite(t *testing.T) {
 	dsn := server(t)
 	name := schema(t, dsn)

@@ -137,8 +137,10 @@ func (c *conditions) choose(ctx context.Context, s *Store, f *store.Filter) (som
 		c.add(behind, f.After.At, f.After.Seq)
 	}
 	if f.Text != "" {
+		search := logsearch.New(f.Text, nil)
 		c.add("r.words @@ $%d::text::tsquery", store.Expression(store.Terms(f.Text), " & ", " | ", func(t store.Term) string {
-			return "'" + t.Word + "'" + map[bool]string{true: ":*"}[t.Prefix] // letters and digits need no escapes
+			word := "'" + t.Word + "'" + map[bool]string{true: ":*"}[t.Prefix] // letters and digits need no escapes
+			return "(" + strings.Join(append(search.Substitutes(t.Word), word), " | ") + ")"
 		}))
 	}
 	return true, nil

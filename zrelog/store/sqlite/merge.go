@@ -18,7 +18,7 @@ const pileSize = 8
 func (w *writer) widestPile(ctx context.Context, within *block.Block) (widest []part, err error) {
 	type class struct {
 		kind      block.Kind
-		magnitude int // of the period
+		magnitude int // the number of bits in the period
 	}
 	latest := map[class][]part{}
 	const list = "SELECT id, kind, oldest, newest FROM blocks INDEXED BY blocks_newest WHERE newest >= ? AND oldest <= ? AND oldest < newest ORDER BY newest"

@@ -129,7 +129,7 @@ func (m *model) record(node int) zrelog.Record {
 	}
 	switch n := m.rng.IntN(100); {
 	case n < 15:
-		r.Attrs = map[string]any{"status": pick[any](m.rng, int64(500), 200.0, "refused"), "req": map[string]any{"id": m.text(1)}}
+		r.Attrs = map[string]any{"status": pick[any](m.rng, int64(500), 200.0, "refused", 1234567.5, 19.9), "req": map[string]any{"id": m.text(1)}}
 	case n < 25:
 		r.Event = pick(m.rng, zrelog.Enter, zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Join, zrelog.Leave, zrelog.Send, zrelog.Status)
 		peer := m.rng.IntN(6)
@@ -247,7 +247,7 @@ func (m *model) rotate() {
 
 func (m *model) search() string {
 	return pick(m.rng, m.text(1), m.text(1), m.text(2), `"`+m.text(2)+`"`, "conn*", "connecte*", "co*", "12345*", "123456*", "f3a9c21*",
-		"日*", "req.id="+m.text(1), "status=5*", "10.0.0", "0.0.7*", "absent", "red", "lines", "ew", strings.Repeat("x", 129))
+		"status=19.90", "1234567.5", "500.0", "日*", "req.id="+m.text(1), "status=5*", "10.0.0", "0.0.7*", "absent", "red", "lines", "ew", strings.Repeat("x", 129))
 }
 
 func (m *model) filter() store.Filter {

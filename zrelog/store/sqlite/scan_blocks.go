@@ -15,7 +15,7 @@ import (
 type blockSource struct {
 	v     view
 	c     *criteria
-	needs []block.Need
+	needs block.Needs
 	load  *sql.Stmt
 
 	list   *sql.Rows // nil until it is needed
@@ -25,8 +25,8 @@ type blockSource struct {
 
 	isListed bool // next has not been read
 	next     part
-	// summaries are the shapes of next, and the filter for each need. A block that lacks them may contain anything.
-	summaries []ownedBlob
+	// summaries are the shapes of next, and the filters for needs. A block that lacks them may contain anything.
+	summaries [][]byte
 	columns   []any // point to those two
 }
 
@@ -66,10 +66,10 @@ func (b *ownedBlob) Scan(value any) error {
 func newBlockSource(ctx context.Context, v view, c *criteria) (*blockSource, error) {
 	load, err := v.PrepareContext(ctx, loadBlock)
 	s := &blockSource{v: v, c: c, needs: block.NeedsOf(c.search), load: load}
-	s.summaries = make([]ownedBlob, 1+len(s.needs))
+	s.summaries = make([][]byte, 1+len(s.needs.Filters))
 	s.columns = []any{&s.next.id, (*lenientNumber)(&s.next.Kind), &s.next.Oldest, &s.next.Newest}
 	for i := range s.summaries {
-		s.columns = append(s.columns, &s.summaries[i])
+		s.columns = append(s.columns, (*ownedBlob)(&s.summaries[i]))
 	}
 	return s, err
 }
@@ -118,8 +118,8 @@ func (s *blockSource) listBlocks() string {
 		return fmt.Sprintf(", (SELECT data FROM summaries WHERE id = b.id + %d)", summaryID(index, 0))
 	}
 	summaries := summary(block.ShapesSummary, s.c.testsShapes())
-	for _, need := range s.needs {
-		summaries += summary(need.Summary, true)
+	for _, filter := range s.needs.Filters {
+		summaries += summary(filter, true)
 	}
 	start := "newest"
 	if s.c.isOldestFirst {
@@ -130,12 +130,7 @@ func (s *blockSource) listBlocks() string {
 }
 
 func (s *blockSource) mayMatch() bool {
-	for i := range s.needs {
-		if !s.needs[i].IsMetBy(s.summaries[1+i]) {
-			return false
-		}
-	}
-	return block.MayHaveShape(s.summaries[0], func(shape *block.Shape) bool {
+	return s.needs.IsMetBy(s.summaries[1:]) && block.MayHaveShape(s.summaries[0], func(shape *block.Shape) bool {
 		return s.c.acceptsShape(shape) && (s.c.isPending == nil || s.c.isPending(shape.Node, &s.next.Block))
 	})
 }

@@ -108,7 +108,12 @@ func TestSealSeparatesClocksThatDiffer(t *testing.T) {
 }
 
 func mayMatch(summaries [][]byte, search logsearch.Search) bool {
-	return !slices.ContainsFunc(NeedsOf(search), func(n Need) bool { return !n.IsMetBy(summaries[n.Summary]) })
+	needs := NeedsOf(search)
+	var filters [][]byte
+	for _, index := range needs.Filters {
+		filters = append(filters, summaries[index])
+	}
+	return needs.IsMetBy(filters)
 }
 
 func TestADecoderAndTheShapesAreNotConfusedByRepeats(t *testing.T) {
@@ -156,7 +161,7 @@ func TestTheFilterRulesOutWhatIsAbsent(t *testing.T) {
 			"refused", "connection*", "c*", "connec*", `"conn* refused by"`, "4f3a9c*", "4f3a9c2*", "4*", "10.0.0.7", "10.0.0.7*", "aa:0b:cc",
 			"日*", "本語", "CAFE", "id=4f3a9c21e77", "by refused",
 		},
-		false: {"absent", "connect", "connectx*", "z*", "4f3a9d*", "4f3a9d2*", `"by refused"`, "10.0.7.0", "aa:cc:0b", "other=refused"},
+		false: {"absent", "connect", "connectx*", "z*", "4f3a9d*", "4f3a9d2*", `"by refused"`, "10.0.7.0", "aa:cc:0b", "other=refused", "1234567", "19.90"},
 	} {
 		for _, text := range searches {
 			check.Equal(t, text, mayMatch(words, logsearch.New(text, []string{"absent"})), want)
@@ -188,6 +193,7 @@ func TestALargeFilterIsSelective(t *testing.T) {
 // A search that finds a record must not skip its block, and a file with valid checksums may still contain anything.
 func FuzzSearch(f *testing.F) {
 	f.Add(`"Größe 10.0.0.7",{"a":{"b c":[1.0,"x\\ny",{}]}}`, `a.b=1 "b c" y 10.0.0.7 gross*`)
+	f.Add(`"",{"a":1.2345675e+06,"b":[2e-05,5.0,19.9]}`, `a=1234567.5 0.00002 b=5.00 "19.90"`)
 	f.Add(`"x",{"a":[[}`, `a=`)
 	f.Add(`"ユーザー=bob",{"用户名":"alice"}`, `用户名=alice ユーザー=bob`)
 	f.Add(`"",{"`+strings.Repeat("k", 200)+`":1}`, strings.Repeat("k", 200)+"=1")

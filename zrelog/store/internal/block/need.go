@@ -6,15 +6,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
 )
 
-// A Need is what one filter of a block must contain for a search to find anything.
-type Need struct {
-	Summary int // the index of the filter in Block.Summaries
+// Needs are what the filters of a block must contain for a search to find anything.
+type Needs struct {
+	Filters []int // the indexes in Block.Summaries of those that IsMetBy needs
 
-	choices [][2]uint64 // it must have one entry of each
+	choices [][]entry // it must have one entry of each
 }
 
-// NeedsOf returns the needs of a search, each for another filter.
-func NeedsOf(search logsearch.Search) (needs []Need) {
+// An entry is a hash in a filter, which is given by its index in Needs.Filters.
+type entry struct {
+	filter int
+	hash   uint64
+}
+
+// NeedsOf returns the needs of a search.
+func NeedsOf(search logsearch.Search) (needs Needs) {
 	for _, phrase := range search.Phrases() {
 		var before neighbors
 		for n, term := range phrase {
@@ -23,15 +29,25 @@ func NeedsOf(search logsearch.Search) (needs []Need) {
 			if n < 2 && startsWithAddress(phrase) {
 				continue // The entry of its third part rules out more, and every further filter must be read.
 			}
-			i := slices.IndexFunc(needs, func(n Need) bool { return n.Summary == w.filter() })
-			if i >= 0 {
-				needs[i].choices = append(needs[i].choices, choices...)
-			} else if len(choices) > 0 {
-				needs = append(needs, Need{w.filter(), choices})
+			for _, either := range choices {
+				choice := []entry{needs.entry(&w, either[0]), needs.entry(&w, either[1])}
+				for _, text := range search.Substitutes(string(term.Word)) {
+					other := firstWord([]byte(text))
+					choice = append(choice, needs.entry(&other, other.hash))
+				}
+				needs.choices = append(needs.choices, slices.Compact(choice))
 			}
 		}
 	}
 	return needs
+}
+
+// entry returns an entry in the filter of w.
+func (n *Needs) entry(w *word, hash uint64) entry {
+	if !slices.Contains(n.Filters, w.filter()) {
+		n.Filters = append(n.Filters, w.filter())
+	}
+	return entry{slices.Index(n.Filters, w.filter()), hash}
 }
 
 func startsWithAddress(phrase []logsearch.Term) bool {
@@ -63,16 +79,11 @@ func choicesOf(w *word, isPrefix bool, before *neighbors) (choices [][2]uint64) 
 	return choices
 }
 
-// IsMetBy reports whether a block with that summary may have a match.
-func (n *Need) IsMetBy(summary []byte) bool {
-	filter, isIntact := withoutChecksum(summary)
-	if !isIntact || len(filter) == 0 {
-		return true
+// IsMetBy reports whether a block may have a match, given its summaries for n.Filters.
+func (n *Needs) IsMetBy(summaries [][]byte) bool {
+	isPossible := func(e entry) bool {
+		filter, isIntact := withoutChecksum(summaries[e.filter])
+		return !isIntact || len(filter) == 0 || bloom(filter).has(e.hash)
 	}
-	for _, either := range n.choices {
-		if !bloom(filter).has(either[0]) && !bloom(filter).has(either[1]) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(n.choices, func(choice []entry) bool { return !slices.ContainsFunc(choice, isPossible) })
 }

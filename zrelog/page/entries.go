@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logsearch"
+	"github.com/zyremesh/go-zyre/internal/zrelog/neighbors"
 	"github.com/zyremesh/go-zyre/internal/zrelog/salvage"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -97,14 +98,6 @@ func (p *Page) entries(_ context.Context, r *http.Request) (any, error) {
 	return out, nil
 }
 
-// nonStatusEvents lists all events except Status, which makes up most of an idle mesh's log.
-var nonStatusEvents = func() (all []zrelog.Event) {
-	for e := zrelog.Text; e < zrelog.Status; e++ {
-		all = append(all, e)
-	}
-	return append(all, zrelog.Heard)
-}()
-
 func filterOf(r *http.Request) (f store.Filter, err error) {
 	bad := func(err error) (store.Filter, error) { return store.Filter{}, badRequest{err} }
 	f.Since, err = timeOf(r, "since")
@@ -148,7 +141,7 @@ func filterOf(r *http.Request) (f store.Filter, err error) {
 			f.Events = append(f.Events, ev)
 		}
 	} else if r.FormValue("status") == "" {
-		f.Events = nonStatusEvents
+		f.Events = neighbors.WithoutStatus
 	}
 	f.NodeNames = valuesOf(r, "node")
 	f.PeerNames = valuesOf(r, "peer")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/zrelog/neighbors"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -76,7 +77,7 @@ func (p *Page) Stored(records []zrelog.Record) {
 			f.rates[records[i].Node] = n
 		}
 		n[f.second%rateWindow]++
-		if slices.Contains(nonStatusEvents, records[i].Event) {
+		if slices.Contains(neighbors.WithoutStatus, records[i].Event) {
 			f.unsent++
 		}
 	}
@@ -238,7 +239,7 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 		f.send(mesh, nil)
 		return nil, pic.unsettled
 	}
-	page, err := f.opt.Store.Query(ctx, store.Filter{Limit: maxFeedEntries, Events: nonStatusEvents})
+	page, err := f.opt.Store.Query(ctx, store.Filter{Limit: maxFeedEntries, Events: neighbors.WithoutStatus})
 	if err != nil {
 		f.reportError(err)
 		f.send(mesh, nil)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -22,7 +23,7 @@ func newLogQuery() *cobra.Command {
 	var from storeFlags
 	var which filterFlags
 	var form recordForm
-	var limit int
+	var limit, around int
 	var first, fold bool
 	cmd := &cobra.Command{
 		Use:   "query",
@@ -35,10 +36,14 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
   zyre log query --db mesh.db --text status=500 --not healthz
+  zyre log query --db mesh.db --level error -C 5
   zyre log query --db mesh.db --text 'connection refu*' --csv > refused.csv`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if form.json && form.csv {
 				return console.Usagef("--json and --csv cannot be used together")
+			}
+			if fold && around > 0 {
+				return console.Usagef("--fold and --context cannot be used together")
 			}
 			if !console.IsAnyTerminal(cmd.OutOrStdout()) && !cmd.Flags().Changed("limit") { // A program would not read the note below.
 				limit = math.MaxInt
@@ -58,6 +63,9 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
 						f.Oldest = true
 						scan = scanFirst
 					}
+					if around > 0 {
+						scan = withContext(scan, around)
+					}
 					more, err = scan(ctx, s, f, limit, out.page)
 					err = out.finish(err)
 				}
@@ -73,6 +81,9 @@ to a terminal. If you repeat a filter, a record can match any of its values.`,
 	which.add(cmd)
 	cli.IntVar(cmd.Flags(), &limit, "limit", store.DefaultLimit, "print at most `N` records; the default applies only to a terminal").Positive()
 	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
+	count := cli.IntVar(new(pflag.FlagSet), &around, "context", 0, "") // It cannot add a shorthand.
+	count.Between(0, store.MaxLimit)
+	cmd.Flags().VarP(count, "context", "C", "also print the `N` records of the same node before and after each match")
 	addFold(cmd, &fold)
 	form.add(cmd)
 	return cmd

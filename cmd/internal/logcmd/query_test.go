@@ -60,19 +60,24 @@ func storedLog(t *testing.T) (path string) {
 func TestLogQuery(t *testing.T) {
 	db := storedLog(t)
 	for line, want := range map[string]string{
-		"":                           "ENTER ENTER TEXT TEXT EXIT TEXT",
-		"--limit 2":                  "EXIT TEXT",
-		"--limit 2 --first":          "ENTER ENTER",
-		"--node alice --event enter": "ENTER",
-		"--node b0 --level warning":  "TEXT",
-		"--peer bob":                 "ENTER EXIT",
-		"--text conn*":               "TEXT",
-		"--text expired":             "EXIT",
-		"--text nothing":             "",
-		"--not bob --not attempt=3":  "ENTER TEXT TEXT",
-		"--not day --limit 2":        "TEXT EXIT",
-		"--text -expired":            "EXIT",
-		"--group CHAT":               "",
+		"":                                  "ENTER ENTER TEXT TEXT EXIT TEXT",
+		"--limit 2":                         "EXIT TEXT",
+		"--limit 2 --first":                 "ENTER ENTER",
+		"--node alice --event enter":        "ENTER",
+		"--node b0 --level warning":         "TEXT",
+		"--peer bob":                        "ENTER EXIT",
+		"--text conn*":                      "TEXT",
+		"--text expired":                    "EXIT",
+		"--text nothing":                    "",
+		"--not bob --not attempt=3":         "ENTER TEXT TEXT",
+		"--not day --limit 2":               "TEXT EXIT",
+		"--text -expired":                   "EXIT",
+		"--text expired -C 1":               "TEXT EXIT TEXT",
+		"--text again --context 2":          "ENTER TEXT",
+		"--event text --not day -C 1":       "TEXT TEXT TEXT",
+		"--event enter -C 2":                "ENTER ENTER TEXT TEXT EXIT",
+		"--event enter,exit --limit 2 -C 1": "ENTER TEXT TEXT EXIT TEXT",
+		"--group CHAT":                      "",
 		"--until 2026-03-01T23:59:59 --event text,exit": "TEXT TEXT EXIT",
 		"--since 2026-03-02":                            "TEXT",
 		"--node B0000000000000000000000000000000":       "ENTER TEXT",
@@ -103,6 +108,12 @@ func TestTailAcceptsCommonFormatsOfNames(t *testing.T) {
 	tail := recordFilter{nodes: []string{"José"}}
 	if !tail.shows(&zrelog.Record{Name: "jose\u0301"}) || tail.shows(&zrelog.Record{Name: "jose"}) {
 		t.Error("tail finds others")
+	}
+}
+
+func TestNumbersArePrintedWithoutAnExponent(t *testing.T) {
+	for want, number := range map[string]float64{"1234567.5": 1234567.5, "0.00002": 0.00002, "2000000": 2e6, "1e+300": 1e300} {
+		check.Equal(t, "the text", value(number), want)
 	}
 }
 

@@ -1,10 +1,13 @@
 package logcmd
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/zrelog/neighbors"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -66,4 +69,41 @@ func scanLast(ctx context.Context, s store.Store, f store.Filter, limit int, see
 	f.Until = time.Unix(0, newest+1)
 	_, err = scanFirst(ctx, s, f, found-len(oldest), see)
 	return more, err
+}
+
+// A scanFunc is scanFirst or scanLast.
+type scanFunc func(ctx context.Context, s store.Store, f store.Filter, limit int, see pageFunc) (more bool, err error)
+
+// maxSorted is how many records withContext holds back, because those before a match may precede other nodes' matches.
+const maxSorted = 100_000
+
+// withContext adds the count records of the same node before and after each match of scan.
+func withContext(scan scanFunc, count int) scanFunc {
+	return func(ctx context.Context, s store.Store, f store.Filter, limit int, see pageFunc) (more bool, err error) {
+		reader := neighbors.NewReader(s, count, f.Events)
+		held := map[store.Cursor]store.Entry{} // A node that was renamed has neighbors under both names.
+		flush := func() error {
+			defer clear(held)
+			return see(slices.SortedFunc(maps.Values(held), func(a, b store.Entry) int { return a.Place.Compare(b.Place) }))
+		}
+		more, err = scan(ctx, s, f, limit, func(matches []store.Entry) error {
+			for i := range matches {
+				around, err := reader.Around(ctx, &matches[i])
+				for _, e := range around {
+					held[e.Place] = e
+				}
+				if err == nil && len(held) >= maxSorted {
+					err = flush()
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if len(held) > 0 {
+			err = cmp.Or(err, flush())
+		}
+		return more, err
+	}
 }

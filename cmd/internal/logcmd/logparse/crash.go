@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	jvmCrash = "# A fatal error has been detected by the Java Runtime Environment"
+	jvmCrash        = "# A fatal error has been detected by the Java Runtime Environment"
+	jvmStartFailure = "Error occurred during initialization of "
 	// monoCrash is a line of its own in Mono. The .NET Framework continues it with the exception.
 	monoCrash = "Unhandled Exception:"
 )
@@ -17,6 +18,9 @@ const (
 var (
 	rustCrash = pattern(`^(thread '.*' (\(\d+\) )?(panicked at |has overflowed its stack)|memory allocation of \d+ bytes failed$)`)
 	rubyCrash = pattern("^\\S+:\\d+:in [`'][^']*': ")
+	nodeAbort = pattern(`^Uncaught \w*Error\b`)
+	// phpCrash matches a fatal error as PHP prints it, and as its error log and web servers repeat it.
+	phpCrash  = pattern(`(^|^PHP |PHP message: PHP |\] PHP )(Fatal error: |Parse error: syntax error|Parse error:  )`)
 	goSignals = []string{
 		"SIGABRT: abort", "SIGBUS: bus error", "SIGFPE: floating-point exception", "SIGILL: illegal instruction",
 		"SIGQUIT: quit", "SIGSEGV: segmentation violation", "SIGSYS: bad system call", "SIGTRAP: trace trap",
@@ -24,7 +28,7 @@ var (
 	crashPrefixes = []string{
 		"panic: ", "fatal error: ", // Go
 		"fatal runtime error: ", // Rust
-		`Exception in thread "`, jvmCrash,
+		`Exception in thread "`, jvmCrash, jvmStartFailure, "Terminating due to java.lang.", "Aborting due to java.lang.",
 		"Fatal Python error: ",
 		"terminate called ", "libc++abi: terminating", // C++
 		"Unhandled exception. ", "Fatal error. System.", monoCrash, // .NET
@@ -38,24 +42,18 @@ var (
 
 // isCrash reports whether line begins a runtime's own report, which no log call precedes.
 func isCrash(line string) bool {
-	if hasAnyPrefix(line, "thread '", "memory allocation of ") {
+	mentionsPHPError := strings.Contains(line, "Fatal error: ") || strings.Contains(line, "Parse error: ")
+	switch {
+	case hasAnyPrefix(line, "thread '", "memory allocation of "):
 		return rustCrash().MatchString(line)
-	}
-	if strings.Contains(line, ":in ") && rubyCrash().MatchString(line) {
+	case strings.HasPrefix(line, "Uncaught ") && nodeAbort().MatchString(line):
+		return true
+	case strings.Contains(line, ":in ") && rubyCrash().MatchString(line):
+		return true
+	case mentionsPHPError && phpCrash().MatchString(line[:min(len(line), maxPrefix)]):
 		return true
 	}
-	return slices.Contains(goSignals, line) || hasAnyPrefix(line, crashPrefixes...) || isPHPCrash(line)
-}
-
-// isPHPCrash recognizes a fatal error as PHP prints it, and as its error log and web servers repeat it.
-func isPHPCrash(line string) bool {
-	for _, header := range []string{"PHP message: PHP ", "] PHP "} {
-		if _, message, isRepeated := strings.Cut(line[:min(len(line), maxPrefix)], header); isRepeated {
-			line = message
-			break
-		}
-	}
-	return hasAnyPrefix(strings.TrimPrefix(line, "PHP "), "Fatal error: ", "Parse error: syntax error", "Parse error:  ")
+	return slices.Contains(goSignals, line) || hasAnyPrefix(line, crashPrefixes...)
 }
 
 // isTrace reports whether line can only be part of a stack trace.
@@ -63,7 +61,7 @@ func isTrace(line string) bool {
 	if isIndented(line) {
 		return certainFrame().MatchString(line)
 	}
-	return isPythonHeader(line) || isGoroutineHeader(line) || line == rustHeader || isRubyFrame(line)
+	return isPythonHeader(line) || isGoroutineHeader(line) || line == rustHeader || isRubyFrame(line) || isPHPFrame(line)
 }
 
 // minLevel returns the least severe level that a record in state s may have after line is added to it.

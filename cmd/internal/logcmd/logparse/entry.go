@@ -3,6 +3,7 @@ package logparse
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
@@ -20,16 +21,21 @@ type entry struct {
 	stream string // the output that the line is from, if it may continue a record of that output
 
 	isEnvelope bool // text is a line of a program's output, which has a format of its own
+
+	header    header
+	isLogLine bool // it certainly states a level, so its indentation is only padding
 }
 
 // parseLine recognizes the format of a line.
 func parseLine(line string) entry {
-	shown := strings.TrimSpace(usertext.WithoutEscapes(line))
+	shown := usertext.WithoutEscapes(line)
+	h := headerOf(shown)
+	message := strings.TrimSpace(h.message)
 	decode := logfmtFields
-	if strings.HasPrefix(shown, "{") {
+	if strings.HasPrefix(message, "{") {
 		decode = jsonFields
 	}
-	all, ok := decode(shown)
+	all, ok := decode(message)
 	e, isDocker := all.dockerEntry()
 	switch {
 	case isDocker:
@@ -38,10 +44,23 @@ func parseLine(line string) entry {
 	default:
 		e = all.entry(line)
 	}
+	e.header = h
+	prefix := strings.TrimSpace(strings.TrimSuffix(shown, h.message))
 	if !ok {
-		return entry{level: cmp.Or(e.level, plainLevel(shown)), text: line, stream: plainStream}
+		level, isCertain := plainLevel(message)
+		if prefix != "" {
+			outer, _ := plainLevel(shown)
+			level = cmp.Or(outer, level)
+		}
+		return entry{level: cmp.Or(e.level, level), text: line, stream: plainStream, header: h, isLogLine: isCertain}
 	}
 	e.text = storable(e.text)
+	e.isLogLine = e.level != noLevel
+	if prefix != "" {
+		priority, _ := cutPriority(prefix)
+		e.level = cmp.Or(e.level, syslogLevel(priority))
+		e.fields = slices.Insert(e.fields, 0, field{"prefix", prefix})
+	}
 	return e
 }
 

@@ -72,6 +72,16 @@ var structuredLines = []struct {
 	{`level=info msg="  at A.b(A.java:1)"`, zrelog.Warning, "  at A.b(A.java:1)", nil},
 	{`level=debug msg="a\n\tat A.b(A.java:1)"`, zrelog.Warning, "a\n\tat A.b(A.java:1)", nil},
 	{`{"level":30,"msg":"a","err":[{"stack":"b\n at c.js:1:2"}]}`, zrelog.Warning, "a", attrs{"err": []any{attrs{"stack": "b\n at c.js:1:2"}}}},
+	{`{"s":"E","c":"NETWORK","ctx":"conn7","msg":"MongoDB"}`, zrelog.Error, "MongoDB", attrs{"c": "NETWORK", "ctx": "conn7"}},
+	{`s=D2 c=a ctx=b msg=MongoDB`, zrelog.Debug, "MongoDB", attrs{"c": "a", "ctx": "b"}},
+	{`s=East c=a ctx=b msg=c`, noLevel, "c", attrs{"s": "East", "c": "a", "ctx": "b"}},
+	{`s=E c=a ctx=b level=info msg=c`, zrelog.Info, "c", attrs{"s": "E", "c": "a", "ctx": "b"}},
+	{`s=E c=a msg=b`, noLevel, "b", attrs{"s": "E", "c": "a"}},
+	{`s=E ctx=a msg=b`, noLevel, "b", attrs{"s": "E", "ctx": "a"}},
+	{`{"error_severity":"FATAL","message":"PostgreSQL"}`, zrelog.Error, "PostgreSQL", nil},
+	{`{"error_severity":"LOG","message":"PostgreSQL"}`, zrelog.Info, "PostgreSQL", nil},
+	{`<3>msg=a prefix=b`, zrelog.Error, "a", attrs{"prefix": "<3>", "prefix_2": "b"}},
+	{`web-1  | a=1 b=2`, noLevel, wholeLine, attrs{"prefix": "web-1  |", "a": "1", "b": "2"}},
 	{`{"PRIORITY":null,"MESSAGE":"a"}`, noLevel, "a", attrs{"PRIORITY": nil}},
 }
 

@@ -9,9 +9,9 @@ import (
 )
 
 // The keys of the level and the message, in order of preference. L and M are from zap's development configuration,
-// and @l, @m and @mt are from Serilog.
+// @l, @m and @mt are from Serilog, and error_severity is from PostgreSQL.
 var (
-	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L", "@l"}
+	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L", "@l", "error_severity"}
 	messageKeys = []string{"msg", "message", "@message", "Message", "MESSAGE", "M", "@m", "@mt"}
 )
 
@@ -43,12 +43,15 @@ func isText(value any) bool {
 // entry separates the level and the message from the other fields. Without a message, the text is line.
 func (all fields) entry(line string) entry {
 	e := entry{text: line}
-	keys := levelKeys
-	if all.has("Category") && all.has("EventId") { // .NET's JSON; elsewhere, LogLevel is often a setting
+	keys, levelOf := levelKeys, valueLevel
+	switch { // Elsewhere, these keys are often settings or data.
+	case all.has("Category") && all.has("EventId"): // .NET
 		keys = append(slices.Clip(keys), "LogLevel")
+	case all.has("s") && all.has("c") && all.has("ctx") && !all.has(levelKeys...):
+		keys, levelOf = []string{"s"}, mongoLevel
 	}
-	if i := all.index(keys, func(value any) bool { return valueLevel(value) != noLevel }); i >= 0 {
-		e.level = valueLevel(all[i].value)
+	if i := all.index(keys, func(value any) bool { return levelOf(value) != noLevel }); i >= 0 {
+		e.level = levelOf(all[i].value)
 		all = slices.Delete(all, i, i+1)
 	}
 	if i := all.messageIndex(); i >= 0 {
@@ -62,9 +65,20 @@ func (all fields) entry(line string) entry {
 func valueLevel(value any) zrelog.Level {
 	switch value := value.(type) {
 	case string:
+		if value == "LOG" { // PostgreSQL's; in plain text, the word is too common
+			return zrelog.Info
+		}
 		return namedLevel(strings.ToUpper(strings.TrimSpace(value)))
 	case int64:
 		return pinoLevel(value)
+	}
+	return noLevel
+}
+
+// mongoLevel converts MongoDB's F, E, W, I, and D1 to D5.
+func mongoLevel(value any) zrelog.Level {
+	if text, _ := value.(string); len(strings.TrimRight(text, "12345")) == 1 {
+		return initials[text[0]]
 	}
 	return noLevel
 }

@@ -20,6 +20,9 @@ func moreSevere(a, b zrelog.Level) zrelog.Level {
 
 // namedLevel returns the level that a word stands for, in any case.
 func namedLevel(word string) zrelog.Level {
+	if word == "" || len(word) > len("information") || !isLetter(word[0]) {
+		return noLevel
+	}
 	switch strings.ToLower(word) {
 	case "error", "erro", "eror", "err", "severe", "fatal", "fata", "ftl", "panic", "dpanic", "pani", "pnc",
 		"critical", "crit", "alert", "emergency", "emerg":
@@ -37,9 +40,8 @@ func namedLevel(word string) zrelog.Level {
 // offsetLevel parses slog's notation for the levels between the named ones, such as WARN+2.
 func offsetLevel(word string) zrelog.Level {
 	var level slog.Level
-	hasOffset := strings.IndexAny(word, "+-") > 0 && isUpper(word)
 	switch {
-	case !hasOffset || level.UnmarshalText([]byte(word)) != nil:
+	case !hasAnyPrefix(word, "DEBUG", "INFO", "WARN", "ERROR") || level.UnmarshalText([]byte(word)) != nil:
 		return noLevel
 	case level >= slog.LevelError:
 		return zrelog.Error
@@ -53,17 +55,10 @@ func offsetLevel(word string) zrelog.Level {
 
 // pinoLevel converts pino's levels, which range from 10 for trace to 60 for fatal.
 func pinoLevel(n int64) zrelog.Level {
-	switch {
-	case n < 10 || n > 60:
+	if n < 10 || n > 60 {
 		return noLevel
-	case n >= 50:
-		return zrelog.Error
-	case n >= 40:
-		return zrelog.Warning
-	case n >= 30:
-		return zrelog.Info
 	}
-	return zrelog.Debug
+	return [...]zrelog.Level{zrelog.Debug, zrelog.Debug, zrelog.Info, zrelog.Warning, zrelog.Error, zrelog.Error}[n/10-1]
 }
 
 // syslogLevel converts a decimal syslog priority, which is 8 times the facility plus the severity.

@@ -63,7 +63,7 @@ type interruption struct {
 type part struct {
 	Record
 	stream       string // the output that it is from
-	shown        string // the start of the text, without color codes and trailing spaces
+	shown        string // the start of the text, without a header, color codes, and spaces other than indentation
 	isTruncated  bool
 	isStructured bool // it always begins a record
 }
@@ -104,7 +104,6 @@ func (p *Parser) parse(line string, now time.Time) (part, bool) {
 	next := part{Time: now, Level: p.Level, Text: storable(line), Attrs: p.Attrs, stream: plainStream}
 	next.isTruncated = len(line) > MaxLine
 	e := p.unpack(&next)
-	next.stream = cmp.Or(e.stream, plainStream)
 	if e.isEnvelope {
 		if strings.TrimSpace(e.text) == "" {
 			return next, false
@@ -113,8 +112,7 @@ func (p *Parser) parse(line string, now time.Time) (part, bool) {
 	}
 	next.Stamp = p.stamps.next(next.Stamp, now)
 	next.isStructured = e.stream == ""
-	shown := usertext.WithoutEscapes(next.Text[:min(len(next.Text), zrelog.MaxText)])
-	next.shown = strings.TrimRight(shown, " ")
+	next.shown = strings.TrimRight(next.shown[:min(len(next.shown), zrelog.MaxText)], " ")
 	return next, true
 }
 
@@ -126,15 +124,25 @@ func (p *Parser) unpack(next *part) entry {
 		next.Level = moreSevere(next.Level, embeddedLevel(f.value))
 	}
 	if p.ReadsStamps && next.Stamp.IsZero() { // An envelope's comes first.
-		next.Stamp = e.fields.stamp()
+		next.Stamp = e.stamp(next.Time)
+	}
+	if e.header.source == "" && strings.HasPrefix(p.stream, next.stream) {
+		next.stream = p.stream // The further lines of a message may lack its header.
+	}
+	next.stream += e.header.source
+	next.shown = e.header.message
+	if e.isLogLine && !p.state.quotes(next.shown) {
+		next.shown = strings.TrimSpace(next.shown)
 	}
 	attrs, fits := e.fields.attrs(next.Attrs)
 	isMessage := p.state == beforeMessage && e.level == noLevel && !e.isEnvelope
-	isContinuation := next.stream == p.stream && (isIndented(next.Text) || isMessage) // even if it is valid JSON or logfmt
-	if !fits || isContinuation {
+	isContinuation := next.stream == p.stream && (isIndented(next.shown) || isMessage) // even if it is valid JSON or logfmt
+	if e.stream == plainStream || !fits || isContinuation {
 		return entry{stream: plainStream}
 	}
+	next.stream = cmp.Or(e.stream, next.stream)
 	next.Text = e.text
+	next.shown = usertext.WithoutEscapes(e.text)
 	next.Attrs = attrs
 	return e
 }
@@ -172,8 +180,8 @@ func (p *Parser) mayWait(next *part) bool {
 		return p.relationOf(next) == undecided
 	}
 	// Only a message has several lines before its frame.
-	hasRoom := p.state == inMessage && len(p.undecided) < maxUndecided
-	return hasRoom && (isIndented(next.shown) || p.relationOf(next) == undecided)
+	isInMessage := p.state == inMessage && (isIndented(next.shown) || p.relationOf(next) == undecided)
+	return len(p.undecided) < maxUndecided && (isInMessage || next.shown == "")
 }
 
 // decide joins the undecided lines to the held record, or treats them as ordinary lines.

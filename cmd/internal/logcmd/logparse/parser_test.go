@@ -144,6 +144,11 @@ func TestAStructuredLineBeginsARecord(t *testing.T) {
 	check.Equal(t, "records", got, []Record{{Text: "a"}, {Text: " b\n c", Attrs: attrs{"k": "v"}}})
 }
 
+func TestIndentedFieldsBeginARecordIfTheyStateALevel(t *testing.T) {
+	got := parseAll("a", ` {"level":"error","msg":"b"}`, " level=warn msg=c", " msg=d")
+	check.Equal(t, "records", got, []Record{{Text: "a"}, {Level: zrelog.Error, Text: "b"}, {Level: zrelog.Warning, Text: "c\n msg=d"}})
+}
+
 func TestANewRecordBeginsAtTheSizeLimit(t *testing.T) {
 	first := "WARN " + strings.Repeat("x", zrelog.MaxText-len("WARN \n a"))
 	check.Equal(t, "at the limit", parseAll(first, " a"), []Record{{Level: zrelog.Warning, Text: first + "\n a"}})
@@ -181,9 +186,12 @@ func FuzzParser(f *testing.F) {
 	for _, c := range structuredLines {
 		f.Add(c.line)
 	}
+	for _, h := range headers {
+		f.Add(h.text + "panic: a\n" + h.text + "\n" + h.text + "msg=b")
+	}
 	f.Fuzz(func(t *testing.T, input string) {
 		var texts []string
-		for _, r := range parseAll(strings.Split(input, "\n")...) {
+		for _, r := range parseStamped(strings.Split(input, "\n")...) {
 			var got zrelog.Record
 			frame := new(zrelog.Encoder).Append(nil, &zrelog.Record{Level: r.Level, Text: r.Text, Attrs: r.Attrs})
 			check.NoError(t, new(zrelog.Decoder).Parse(frame, &got))

@@ -21,37 +21,34 @@ func pattern(expr string) func() *regexp.Regexp {
 }
 
 var (
-	syslogHeader   = pattern(`^<(\d{1,3})>`)
-	klogHeader     = pattern(`^[IWEF]\d{4,8} \d\d:\d\d:\d\d`)
-	rubyHeader     = pattern(`^[DIWEF], \[\d{4}-\d\d-\d\dT`)
+	initialHeader  = pattern(`^[IWEF]\d{4,8} \d\d:\d\d:\d\d|^[DIWEF], \[\d{4}-\d\d-\d\dT`)
 	dotNETCategory = pattern(`^ \S+\[-?\d+\]`)
 	isoTimeAlone   = pattern(`^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? $`)
 )
 
-// initials contains the levels with which klog and Ruby's Logger start a line.
+// initials contains the levels with which klog and Ruby's Logger start a line, and those of MongoDB.
 var initials = map[byte]zrelog.Level{'D': zrelog.Debug, 'I': zrelog.Info, 'W': zrelog.Warning, 'E': zrelog.Error, 'F': zrelog.Error}
 
-// plainLevel returns the level that the prefix of a line of plain text states.
-func plainLevel(line string) zrelog.Level {
-	if strings.HasPrefix(line, "<") {
-		if match := syslogHeader().FindStringSubmatch(line); match != nil {
-			return syslogLevel(match[1])
-		}
+// plainLevel returns the level that the prefix of a line of plain text states. It is certain after a time, or if it is
+// in capitals and follows no label. Other lines, such as "error: none", may also be part of a list.
+func plainLevel(line string) (_ zrelog.Level, isCertain bool) {
+	if priority, _ := cutPriority(line); priority != "" {
+		return syslogLevel(priority), false
 	}
 	hasInitial := len(line) > 1 && (isDigit(line[1]) || line[1] == ',') && initials[line[0]] != noLevel
-	if hasInitial && (klogHeader().MatchString(line) || rubyHeader().MatchString(line)) {
-		return initials[line[0]]
+	if hasInitial && initialHeader().MatchString(line) {
+		return initials[line[0]], true
 	}
 	var p prefix
 	for t := nextToken(line, 0); t.text != "" && len(t.before) < maxPrefix; t = nextToken(line, len(line)-len(t.after)) {
 		if level := p.levelOf(t); level != noLevel {
-			return level
+			return level, p.hasTime || !p.hasTag && capitalLevel(t.text, ":[]") != noLevel
 		}
 		if !p.accept(t) {
 			break
 		}
 	}
-	return noLevel
+	return noLevel, false
 }
 
 // A prefix describes the tokens that precede a line's message: times, numbers, names, and anything in brackets.
@@ -142,6 +139,9 @@ func bracketedLevel(text string) zrelog.Level {
 
 // capitalLevel splits text at any of the separators, and returns the first level word in capitals.
 func capitalLevel(text, separators string) zrelog.Level {
+	if !strings.ContainsFunc(text, unicode.IsUpper) {
+		return noLevel
+	}
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 		if level := namedLevel(word); level != noLevel && isUpper(word) {
 			return level

@@ -9,12 +9,6 @@ import (
 // timeKeys are the keys of a line's time, in order of preference. T is from zap's development configuration.
 var timeKeys = []string{"time", "ts", "timestamp", "@timestamp", "@t", "Time", "Timestamp", "T", "t"}
 
-// zonedLayouts are the accepted forms of a time. Each also accepts fractions of a second.
-var zonedLayouts = []string{
-	time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05Z0700",
-	"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 Z0700", "2006-01-02 15:04:05 -0700 MST",
-}
-
 const (
 	// maxStampGap is how long after a line the next one may be read to inherit its stamp.
 	maxStampGap = time.Second
@@ -52,17 +46,22 @@ func (c *stampChain) postpone(d time.Duration) {
 	c.lastAt = c.lastAt.Add(d)
 }
 
-// stamp returns the time that the fields state, or the zero time.
-func (all fields) stamp() (at time.Time) {
-	all.index(timeKeys, func(value any) bool {
-		at = timeOf(value)
-		return !at.IsZero()
-	})
+// stamp returns the time that the line states, or the zero time. A field is more exact than a header of syslog.
+func (e *entry) stamp(now time.Time) (at time.Time) {
+	if !e.header.isRuntimeTime {
+		e.fields.index(timeKeys, func(value any) bool {
+			at = timeOf(value, now)
+			return !at.IsZero()
+		})
+	}
+	if at.IsZero() {
+		return e.header.stamp(now)
+	}
 	return at
 }
 
-// timeOf converts a time with a zone, or a Unix time. It returns the zero time for anything else.
-func timeOf(value any) time.Time {
+// timeOf converts a timestamp or a Unix time. It returns the zero time for anything else.
+func timeOf(value any, now time.Time) time.Time {
 	switch value := value.(type) {
 	case int64:
 		return unixTime(value, 0)
@@ -70,14 +69,14 @@ func timeOf(value any) time.Time {
 		whole, fraction := math.Modf(value)
 		return unixTime(int64(whole), fraction).Round(time.Microsecond) // The rest is beyond its precision.
 	case string:
-		for _, layout := range zonedLayouts {
-			if at, err := time.Parse(layout, value); err == nil && at.Unix() > 0 {
-				return at
-			}
+		if at := leadingTime(value, now); !at.IsZero() {
+			return at
 		}
 		if number, err := strconv.ParseFloat(value, 64); err == nil { // as in logfmt
-			return timeOf(number)
+			return timeOf(number, now)
 		}
+	case map[string]any:
+		return timeOf(value["$date"], now) // MongoDB
 	}
 	return time.Time{}
 }

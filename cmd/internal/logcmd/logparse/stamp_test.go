@@ -40,11 +40,12 @@ func TestStamps(t *testing.T) {
 		`time=12ms ts=2026-03-01T10:00:00.25Z msg=a`:                                                                    stated,
 		`time=2026-03-01T12:00:00Z msg=now`:                                                                             "2026-03-01T12:00:00Z",
 		`time=2026-03-01T12:00:00.001Z msg=future`:                                                                      none,
-		`time=2026-03-01T10:00:00 msg="no zone"`:                                                                        none,
+		`time=2026-03-01T10:00:00 msg="no zone"`:                                                                        "2026-03-01T10:00:00Z",
 		`time=1600-03-01T10:00:00Z msg="out of range"`:                                                                  none,
 		`{"time":999999999,"ts":12.5,"t":1e300,"msg":"numbers"}`:                                                        none,
 		`time=NaN ts=-1772359200 t=99999999999 msg=a`:                                                                   none,
-		`2026-03-01T10:00:00Z INFO plain text`:                                                                          none,
+		`{"t":{"$date":"2026-03-01T10:00:00.250+00:00"},"msg":"MongoDB"}`:                                               stated,
+		`{"timestamp":"2026-03-01 10:00:00.250 UTC","message":"PostgreSQL"}`:                                            stated,
 	} {
 		got := parseStamped(line)[0]
 		check.Equal(t, line, got.Stamp.UTC().Format(time.RFC3339Nano), want)

@@ -57,7 +57,8 @@ func (t token) startsWithAny(chars string) bool { return strings.IndexByte(chars
 // isData reports whether t starts a quotation or an object, or is a URL with a query.
 func (t token) isData() bool {
 	isURL := hasAnyPrefix(t.text, "/", "http") && strings.Contains(t.text, "?")
-	return isURL || t.startsWithAny("\"'`{")
+	isQueryID := strings.HasSuffix(t.text, "}") && strings.HasPrefix(t.after, " <") // ClickHouse's level follows it.
+	return isURL || t.startsWithAny("\"'`{") && !isQueryID
 }
 
 // isColumn reports whether more than a space separates t from the next token.
@@ -69,7 +70,7 @@ func (t token) isBeforeLevelWord() bool {
 
 func hasAnyPrefix(text string, prefixes ...string) bool {
 	for _, prefix := range prefixes {
-		if strings.HasPrefix(text, prefix) {
+		if text != "" && text[0] == prefix[0] && strings.HasPrefix(text, prefix) { // The first byte saves most calls.
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package logparse
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -32,6 +33,7 @@ const (
 const (
 	rustHeader     = "stack backtrace:"
 	phpHeader      = "Stack trace:"
+	laravelHeader  = "[stacktrace]"
 	nativeHeader   = "----- Native stack trace -----" // follows a fatal error of Node.js
 	innerException = "---> "                          // precedes the cause of an exception of .NET
 )
@@ -40,39 +42,47 @@ var (
 	javaException   = pattern(`^([a-z]\w*\.)+[\w$]*(Exception|Error|Throwable)(:|$)`)
 	dotNETException = pattern(`^([A-Z]\w*\.)+[\w+]*Exception(\x60\d\S*)?( \((0x[\dA-F]+|\d+(, 0x[\dA-F]+)?)\))?(:|$)`)
 	javaFrame       = pattern(`^\s+at \S`)
-	pythonException = pattern(`^[A-Za-z_][\w.<>]*[a-z]\w*(: |:?$)`)
-	goroutineHeader = pattern(`^(goroutine \d+ .*\]|runtime stack):$`)
-	goCall          = pattern(`^(panic|\S+\.\S+)\(.*\)$`)
+	goroutineHeader = pattern(`^(goroutine \d+ .*\]( \{.*\})?|\[originating from goroutine \d+\]|runtime stack):$`)
 	goLocation      = pattern(`^\t.*\.(go|s):\d+`)
-	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin)[^:]*(:/[^:]*)?:\d+$`)
+	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin|<anonymous)[^:]*(:/[^:]*)?:\d+$`)
 	phpFrame        = pattern(`^#\d+ (\{main\}|\[internal function\]: |.*\(\d+\): )`)
 	rubyFrame       = pattern("^\\S+:\\d+:in [`'][^']*'$")
-	nativeFrame     = pattern(`^\d+: 0x`)
 	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)
+	// monologError matches the start of an error of Laravel, whose message may have several lines.
+	monologError = pattern(`^\[[^\]]+\] [\w-]+\.(ERROR|CRITICAL|ALERT|EMERGENCY): `)
 	// qualifiedName matches a Java class with a message, or a Go function as zap prints it.
 	qualifiedName = pattern(`^[a-z][\w/-]*\.[^\s:]+(: |$)`)
 	// bareException matches an exception of .NET whose class is in no namespace.
 	bareException = pattern(`^[A-Z][\w+]*Exception: `)
 )
 
-// relationOf returns the relation of a line to a record in state s.
+// sequels matches the lines without indentation that continue a record only in one state.
+var sequels = map[traceState]func() *regexp.Regexp{
+	inMessage:   pattern(`^(Stack trace:|"\}|FROM)$`), // PHP, Laravel, and Node.js with --abort-on-uncaught-exception
+	inPython:    pattern(`^[A-Za-z_][\w.<>]*[a-z]\w*(: |:?$)`),
+	inJVMReport: pattern(`^#`),
+	inGo: pattern(`^(panic|\S+\.\S+)\(.*\)$|^(created by |\.\.\.|exit status |non-Go function)` +
+		`|^\w+ +0x[\da-f]+$|^-----$`), // the registers of each thread
+	afterTrace: pattern(`^(\}|Thrown at:|----- JavaScript stack trace -----|Node\.js report completed)$` +
+		`|^(Emitted 'error' event|Writing Node\.js report |\d+: 0x)` +
+		`|^(\d+: )?(\S+( \[as \w+\])? \()?(\S+\.[cm]?[jt]s|node:\S+):\d+:\d+\)?$`), // a frame of an abort
+}
+
+// markers start the lines without indentation that continue a record in any state.
+var markers = []string{
+	"Caused by: ", nativeHeader, laravelHeader, "[previous exception] ",
+	"Python runtime state: ", "Extension modules: ",
+	"--- End of stack trace from previous location", "--- End of inner exception stack trace", innerException + "(Inner Exception #", // .NET
+}
+
+// relationOf returns the relation of a line to a record in state s. The line is empty if it has only a header.
 func (s traceState) relationOf(line string) relation {
 	switch {
-	case isIndented(line), isPythonChain(line), isRubyFrame(line), strings.HasPrefix(line, "Caused by: "):
+	case line == "", isIndented(line), hasAnyPrefix(line, markers...), isPythonChain(line), isPythonDump(line):
 		return continues
-	case s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line), isDotNETMarker(line):
+	case isRubyFrame(line), isPHPFrame(line), s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line):
 		return continues
-	case s == afterTrace && (line == "}" || strings.HasPrefix(line, "Emitted 'error' event")):
-		return continues
-	case line == nativeHeader, s == afterTrace && nativeFrame().MatchString(line):
-		return continues
-	case s == inJVMReport && strings.HasPrefix(line, "#"):
-		return continues
-	case s == inMessage && (line == phpHeader || phpFrame().MatchString(line)):
-		return continues
-	case s == inPython && pythonException().MatchString(line):
-		return continues
-	case s == inGo && (goCall().MatchString(line) || hasAnyPrefix(line, "created by ", "...", "exit status ")):
+	case sequels[s] != nil && sequels[s]().MatchString(line):
 		return continues
 	case isGoroutineHeader(line):
 		if s == inMessage || s == inGo {
@@ -83,10 +93,14 @@ func (s traceState) relationOf(line string) relation {
 		return unrelated
 	case isPythonHeader(line), isException(line):
 		return opens
-	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, firstWordHas(line, '.') && qualifiedName().MatchString(line):
+	case s == inNodeSource, firstWordHas(line, '.') && qualifiedName().MatchString(line):
 		return undecided
 	case strings.Contains(line, "Exception: ") && bareException().MatchString(line):
 		return undecided
+	case s == inMessage:
+		if level, _ := plainLevel(line); level == noLevel {
+			return undecided
+		}
 	}
 	return unrelated
 }
@@ -94,17 +108,21 @@ func (s traceState) relationOf(line string) relation {
 // after returns the state of a record after line is added to it.
 func (s traceState) after(line string) traceState {
 	switch {
+	case line == "":
+		return s
 	case strings.HasPrefix(line, `  File "`):
 		return inPython
 	case s == inPython && isIndented(line):
 		return inPython
 	case s == inPython, isIndented(line) && javaFrame().MatchString(line), isRustNote(line), isNodeTrailer(line), line == nativeHeader:
 		return afterTrace
+	case s == inMessage && line == "FROM":
+		return afterTrace
 	case isPythonChain(line):
 		return outsideTrace
 	case isGoroutineHeader(line), isIndented(line) && goLocation().MatchString(line):
 		return inGo
-	case line == monoCrash:
+	case line == monoCrash, strings.HasPrefix(line, jvmStartFailure):
 		return beforeMessage
 	case s.showsNodeCrash(line), slices.Contains(goSignals, line), strings.HasSuffix(line, ":") && rustCrash().MatchString(line):
 		return beforeMessage
@@ -114,15 +132,23 @@ func (s traceState) after(line string) traceState {
 		return inJVMReport
 	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), isException(line):
 		return inMessage
-	case strings.HasPrefix(strings.TrimLeft(line, " "), innerException):
+	case strings.HasPrefix(strings.TrimLeft(line, " "), innerException), line == laravelHeader, isMonologError(line):
 		return inMessage
 	}
 	return s
 }
 
-// isIndented reports whether line starts with white space, other than that of a level that is padded to five letters.
-func isIndented(line string) bool {
-	return hasAnyPrefix(line, " ", "\t") && !hasAnyPrefix(line, " INFO ", " WARN ")
+func isIndented(line string) bool { return hasAnyPrefix(line, " ", "\t") }
+
+// quotes reports whether an indented line is text that a stack trace quotes, such as the code "DEBUG = True".
+func (s traceState) quotes(line string) bool {
+	switch {
+	case s == inNodeSource, s == inPython && strings.HasPrefix(line, "    "):
+		return true
+	case s == inMessage && strings.HasPrefix(line, "\t"): // a further line of the message of Go's panic
+		return true
+	}
+	return strings.HasPrefix(strings.TrimLeft(line, " "), "| ") // Python's ExceptionGroup
 }
 
 // isException reports whether line begins with the qualified class of an exception of Java or .NET.
@@ -133,14 +159,17 @@ func isException(line string) bool {
 	return isCandidate && (javaException().MatchString(line) || dotNETException().MatchString(line))
 }
 
-// isDotNETMarker recognizes the lines without indentation that .NET prints between the parts of a stack trace.
-func isDotNETMarker(line string) bool {
-	return hasAnyPrefix(line, "--- End of stack trace from previous location", "--- End of inner exception stack trace", innerException+"(Inner Exception #")
+func isPHPFrame(line string) bool {
+	return strings.HasPrefix(line, "#") && phpFrame().MatchString(line)
 }
 
 // isRubyFrame recognizes the frames that Ruby's Logger prints. Those of a crash are indented.
 func isRubyFrame(line string) bool {
 	return strings.HasSuffix(line, "'") && rubyFrame().MatchString(line)
+}
+
+func isMonologError(line string) bool {
+	return strings.HasPrefix(line, "[2") && monologError().MatchString(line)
 }
 
 func isGoroutineHeader(line string) bool {
@@ -176,6 +205,9 @@ func isPythonHeader(line string) bool {
 	return hasAnyPrefix(line, "Traceback (most recent call last):", "Stack (most recent call last):")
 }
 
+// isPythonDump recognizes the headers of the stacks that follow a fatal error, or that faulthandler prints.
+func isPythonDump(line string) bool { return strings.HasSuffix(line, " (most recent call first):") }
+
 func isPythonChain(line string) bool {
 	return hasAnyPrefix(line, "During handling of the above exception, ", "The above exception was the direct cause ")
 }
@@ -187,6 +219,8 @@ func (s traceState) isConfirmedBy(line string) bool {
 		return true
 	case isIndented(line):
 		return javaFrame().MatchString(line) || goLocation().MatchString(line)
+	case s == inMessage && (isPythonDump(line) || hasAnyPrefix(line, phpHeader, laravelHeader, "Caused by: ")):
+		return true
 	}
-	return isGoroutineHeader(line) || isRustNote(line) || s == inMessage && line == phpHeader
+	return isGoroutineHeader(line) || isRustNote(line)
 }

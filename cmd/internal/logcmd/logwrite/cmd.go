@@ -37,11 +37,12 @@ are truncated to 24 KiB, with a warning.
 
 With --parse, each line keeps the level that it states, and --level applies to
 the others. The fields of journald's JSON, other JSON and logfmt become
-attributes. Indented lines and stack traces join the record before them, and
-text beyond 24 KiB continues in a new record.
+attributes, even after a prefix of Docker Compose, kubectl, CRI or syslog.
+Stack traces, and indented lines without a level, join the record before them.
+Text beyond 24 KiB continues in a new record.
 
-With --original-time, a record gets the stamp of its journal entry or Docker
-line, or its JSON or logfmt time, which must have a zone or be a Unix time.
+With --original-time, a record gets the time of the journal, Docker or CRI, or
+else the timestamp of its line. Without a zone, that is in local time.
 Searches find a line under its original time if that is at most 30 days old.
 
 The command succeeds if at least one collector has committed the lines, and

@@ -1,6 +1,6 @@
 // Package postgres is part of zrelog: it stores a log in a PostgreSQL database. Use it when the log
 // outgrows a single file, or to run your own SQL queries from other hosts. It requires PostgreSQL
-// 12 or later.
+// 15 or later.
 //
 // # Tables
 //

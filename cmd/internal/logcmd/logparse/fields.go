@@ -48,7 +48,8 @@ func (all fields) entry(line string) entry {
 	case all.has("Category") && all.has("EventId"): // .NET
 		keys = append(slices.Clip(keys), "LogLevel")
 	case all.has("s") && all.has("c") && all.has("ctx") && !all.has(levelKeys...):
-		keys, levelOf = []string{"s"}, mongoLevel
+		keys = []string{"s"}
+		levelOf = mongoLevel
 	}
 	if i := all.index(keys, func(value any) bool { return levelOf(value) != noLevel }); i >= 0 {
 		e.level = levelOf(all[i].value)

@@ -27,14 +27,16 @@ func headerOf(line string) (h header) {
 	if priority != "" && strings.HasPrefix(rest, "1 ") {
 		h.stamped = rest[len("1 "):]
 		if match := rfc5424Header().FindStringSubmatch(h.stamped); match != nil {
-			source, rest = match[1], h.stamped[len(match[0]):]
+			source = match[1]
+			rest = h.stamped[len(match[0]):]
 		}
 	} else if layout := layoutOf(rest, []string{isoLayout, syslogLayout}); layout != "" {
 		var fractionAndZone string
 		fractionAndZone, rest, _ = strings.Cut(rest[len(layout):], " ")
 		switch {
 		case hasAnyPrefix(rest, "stdout F", "stderr F", "stdout P", "stderr P"): // CRI
-			source, rest = rest[:len("stdout")], strings.TrimPrefix(rest[len("stdout F"):], " ")
+			source = rest[:len("stdout")]
+			rest = strings.TrimPrefix(rest[len("stdout F"):], " ")
 			h.isRuntimeTime = true
 		case fractionLength(fractionAndZone) == len(".123456789"): // --timestamps of Docker and kubectl
 			source = "runtime"

@@ -79,7 +79,7 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 	case len(offers) == 0, doubt == UnknownReceiver, slices.ContainsFunc(e.Inboxes, rollout.Snapshot.IsTooOld):
 		c.Lag = engine.UnknownLag
 	}
-	files := e.indexFiles()
+	files := e.indexFiles(member)
 	isOffered := map[engine.File]bool{}
 	for i := range offers {
 		o := &offers[i]
@@ -168,11 +168,16 @@ type fileIndex struct {
 	isPartial         bool                     // a file may be missing although the caller may publish it
 }
 
-func (e *Entry) indexFiles() fileIndex {
+func (e *Entry) indexFiles(member access.Member) fileIndex {
 	byCommand := map[bool][]engine.Item{}
 	isPartial := false
 	for _, s := range e.Inboxes {
-		byCommand[s.Command] = append(byCommand[s.Command], s.Files...)
+		for _, item := range s.Files {
+			if item.Role != "" && !slices.ContainsFunc(member.Roles, func(role string) bool { return access.Fold(role) == item.Role }) {
+				item.Seen = engine.History(engine.UnknownStamp) // It is not a hotfix, however late it was published.
+			}
+			byCommand[s.Command] = append(byCommand[s.Command], item)
+		}
 		showsNothing := len(s.Files) == 0 && s.Running == "" // as with receive --from
 		isPartial = isPartial || s.Omitted > 0 || (s.Hidden > 0 && showsNothing)
 	}

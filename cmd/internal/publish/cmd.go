@@ -90,13 +90,13 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
-	cli.NamesVar(cmd.Flags(), &p.Expect, "expect", "", "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
+	cli.NamesVar(cmd.Flags(), &p.Expect, "expect", "", "fail unless this `device` confirms the files, and run\nno other's install command; a role selects all of its\nmembers; may be repeated, or separated by commas or\nline breaks")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "replace another sender's files, or the mirror of another directory; "+
 		"with --stay, also replace the receivers' version, retry failed commands and resume a stopped roll-out, even if your files are unchanged")
 	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
-	cli.IntVar(cmd.Flags(), &p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)").Positive()
+	cli.IntVar(cmd.Flags(), &p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and only one until an install has succeeded;\nother receivers get nothing (default: no limit)").Positive()
 	cli.IntVar(cmd.Flags(), &p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
 	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
 		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")

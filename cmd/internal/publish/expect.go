@@ -42,7 +42,6 @@ type jsonVerdicts struct {
 func (p *Job) follow(out *transfer.Printer, st *content.Stats, now time.Time) (isWaiting bool, err error) {
 	news := p.tracker.Look(now, st)
 	names := p.tracker.Waiting(now)
-	p.warnOfUnexpected(out)
 	for _, r := range append(news, p.tracker.TakeNews()...) { // the last results may have arrived in between
 		p.printReport(out, &r)
 	}

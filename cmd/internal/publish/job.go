@@ -79,7 +79,7 @@ type Job struct {
 	isChanging map[string]bool // the names that noteChanging has reported
 	hasStopped bool            // see reportStop
 	stall      *pathmtu.Stall
-	hasOthers  bool // see warnOfUnexpected
+	unselected int // how many receivers listUnselected has named
 }
 
 // NewJob collects the files and directories that args name.
@@ -130,6 +130,7 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 			return nil
 		}
 		if !p.Stay {
+			p.listUnselected(out)
 			err = p.reportUnreached(node, err)
 		}
 		return p.explain(node, err)
@@ -161,7 +162,7 @@ func (p *Job) withPublisher(ctx context.Context, m *service.Mesh, opt content.Op
 ) error {
 	how := rollout.Publishing{
 		Stay: p.Stay, Force: p.Force || p.Mirror, TakesOver: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger,
-		Resumes: p.Resumes,
+		Resumes: p.Resumes, Expect: p.Expect,
 	}
 	if p.Stay && !p.Mirror { // The ledger need not recognize the files of a mirror, because each round is a new publication.
 		how.Sources = map[string]string{}
@@ -291,6 +292,9 @@ func (p *Job) scan(node *zyre.Node, s *publicationState, st *content.Stats, even
 		return err
 	}
 	p.warnWhileStaying(node, s, out)
+	if p.Stay && !s.connecting {
+		p.listUnselected(out)
+	}
 	p.checkDirs(time.Now(), out)
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {

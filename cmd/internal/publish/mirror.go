@@ -214,7 +214,7 @@ func (r *mirrorRun) presentReceivers() []zyre.Peer {
 
 // groupsOf returns those of the job's groups that a peer gets files for.
 func (r *mirrorRun) groupsOf(peer *zyre.Peer) []string {
-	if !r.isAudience(peer.Groups) || !r.tracker.IsFor(peer) {
+	if !r.isAudience(peer.Groups) || !r.tracker.IsFor(peer) || (r.tracker.LeavesOut(peer) && !r.Check) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(r.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })
@@ -245,7 +245,9 @@ func (r *mirrorRun) startPeers(ctx context.Context) (isOver, areSelectedDone boo
 		r.noteAwaited(r.out, r.absentDevices(), time.Now())
 		_ = r.out.Flush() // The next one returns the error too.
 	}
-	isOver = r.wait == nil
+	if isOver = r.wait == nil; isOver {
+		r.listUnselected(r.out)
+	}
 	for id, peer := range r.peers {
 		if !slices.Equal(groups[id], peer.groups) {
 			peer.groups = groups[id]

@@ -58,7 +58,7 @@ func (p *Job) receivers(node *zyre.Node) waitrule.Audience {
 func (p *Job) absentReceivers(node *zyre.Node) (absent []hooks.Pending) {
 	for _, peer := range node.PeersByGroup(rollout.OffersGroup) {
 		// A selective receiver that does not want the files reports that when the tracker asks it.
-		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
+		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer) && !p.tracker.LeavesOut(&peer)
 		if shouldFetch := rollout.HasInbox(&peer) && isMeant; shouldFetch && p.tracker.IsAbsent(&peer) {
 			absent = append(absent, hooks.Pending{ID: peer.ID, HasHello: true, Name: peer.Name, Groups: peer.Groups})
 		}

@@ -50,6 +50,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	}
 	for isClosing := false; ; {
 		updates, isComplete := r.takeUpdates(q)
+		r.markDisplaced(req.Files, updates)
 		r.persistOrWarn()
 		piece, err := json.Marshal(updates)
 		if err != nil || isComplete || isClosing {

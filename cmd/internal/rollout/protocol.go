@@ -120,7 +120,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	}
 	req.Files = files
 	req.Run = c.runID
-	req.Offers = c.publisher.offers(files)
+	req.Offers = c.publisher.offersTo(peer.Key, files)
 	body, err := json.Marshal(req)
 	if err != nil {
 		return err
@@ -152,7 +152,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 				}
 				unexplained[u.Index] = nil
 			}
-			onResult(files[u.Index], u.Sanitized())
+			onResult(files[u.Index], u.Judged())
 		}
 	}
 	return nil

@@ -6,12 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -34,8 +37,9 @@ type Publishing struct {
 	Resumes bool
 	// TakesOver lets the files replace those of other senders, at receivers that would refuse that.
 	TakesOver bool
-	Role      string // if not empty, only the members with this role get the files
-	Label     string // names the files' version for people; may be empty
+	Role      string   // if not empty, only the members with this role get the files
+	Expect    []string // names and roles
+	Label     string   // names the files' version for people; may be empty
 	// LabelIsVersion restricts Label to the first content of each file, so that it cannot misname a later one.
 	LabelIsVersion bool
 	// Sources maps each name of a standing offer to the absolute path of its file.
@@ -199,13 +203,33 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, f := range files {
-		offers[i] = p.round
 		if pub := p.publications[f]; pub != nil {
 			if p.Stay && time.Since(pub.issued) > window {
 				pub.Fresh = false
 			}
 			offers[i] = new(pub.Offer)
 			offers[i].Claim = p.claim()
+		} else if p.round != nil {
+			offers[i] = new(*p.round)
+		}
+	}
+	return offers
+}
+
+// offersTo is like offers, and adds the engine.Audience for the owner of a key.
+func (p *Publisher) offersTo(key curve.Key, files []engine.File) []*engine.Offer {
+	offers := p.offers(files)
+	policy := hooks.Guard(p.node).Policy()
+	words := append([]string{p.Role}, p.Expect...)
+	i := slices.IndexFunc(words, func(word string) bool { return policy.HasRole(key, word) })
+	if !p.Stay || i < 0 {
+		return offers
+	}
+	member, _ := policy.Member(key)
+	audience := engine.Audience{For: access.Fold(words[i]), Roles: access.Fold(strings.Join(member.Roles, " "))}
+	for _, offer := range offers {
+		if offer != nil {
+			offer.Audience = audience
 		}
 	}
 	return offers
@@ -255,7 +279,7 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	if files[0].SHA256 == engine.NoContent { // an empty directory
 		files[0] = p.newest()
 	}
-	offer := p.offers(files)[0]
+	offer := p.offersTo(call.CallerKey, files)[0]
 	if offer == nil {
 		return nil, service.Fail(codeNotFound, "this version is no longer published")
 	}

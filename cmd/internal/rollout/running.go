@@ -3,6 +3,7 @@ package rollout
 import (
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -60,6 +61,22 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 		r.apply(r.changed.Broadcast)
 	}
 	return version, fallback
+}
+
+// markDisplaced sets engine.Update.Instead in the updates of a query about files.
+func (r *Receiver) markDisplaced(files []engine.File, updates []engine.Update) {
+	if version, _ := r.running(); version == "" || r.command == nil {
+		return
+	}
+	f := &r.versionFile
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	displaced := f.trail.Displaced(files)
+	for i, u := range updates {
+		if u.State == engine.OK && slices.Contains(displaced, files[u.Index]) {
+			updates[i].Instead = f.trail.Running
+		}
+	}
 }
 
 // runningFor is like running, but returns "" unless the caller may publish some file to this receiver.

@@ -82,6 +82,7 @@ func (s *Snapshot) Fit() []byte {
 // withoutOrder returns an item without the fields that a full Snapshot omits.
 func withoutOrder(item engine.Item) engine.Item {
 	item.Seen = ""
+	item.Role = ""
 	item.Stamp = ""
 	item.Next = ""
 	return item

@@ -36,7 +36,7 @@ type Plan struct {
 	Reinstall          bool // likewise
 }
 
-// Tracker collects the results of the published files from the expected devices, and from all
+// Tracker collects the results of the published files from the expected devices or, if there are none, from all
 // receivers that have a command. Its methods must be called from a single goroutine.
 type Tracker struct {
 	client
@@ -281,9 +281,17 @@ func (t *Tracker) DevicesWithout(peers []zyre.Peer) []string {
 }
 
 // Selects reports whether a peer is one of the expected devices. It does not need Start.
-func (t *Tracker) Selects(p *zyre.Peer) bool {
-	others := t.DevicesWithout([]zyre.Peer{*p}) // It brings the devices up to date.
-	return len(others) < len(t.devices)
+func (t *Tracker) Selects(p *zyre.Peer) (isSelected bool) {
+	peer := t.describe(p)
+	t.apply(func() { isSelected = t.engine.IsExpected(&peer) })
+	return isSelected
+}
+
+// LeavesOut reports whether a peer would install the files, but is not selected. Any goroutine may call it.
+func (t *Tracker) LeavesOut(p *zyre.Peer) (isLeftOut bool) {
+	peer := t.describe(p)
+	t.apply(func() { isLeftOut = t.engine.LeavesOut(&peer) })
+	return isLeftOut
 }
 
 // HasSettled reports whether the members of the expected roles are known.
@@ -339,12 +347,6 @@ func (t *Tracker) IsAbsent(p *zyre.Peer) bool {
 func (t *Tracker) LacksDevice() (lacksDevice bool) {
 	t.apply(func() { lacksDevice = t.engine.LacksDevice() })
 	return lacksDevice
-}
-
-// Unexpected returns the names of the receivers that are not expected, but run their command for the files.
-func (t *Tracker) Unexpected() (names []string) {
-	t.apply(func() { names = t.engine.Unexpected() })
-	return names
 }
 
 // Verdicts returns a report for each expected device, and for each other receiver with a command.

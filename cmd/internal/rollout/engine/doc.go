@@ -43,6 +43,6 @@
 // deadline, because the driver calls [Tally.Look] periodically.
 //
 // A [Device] is what the user expects, and a receiver is one node that accepts files. A device may
-// have no receiver, several at the same time, or a new one after each restart. Receivers with a
-// command are tracked even if they are not expected, so that a failure is never overlooked.
+// have no receiver, several at the same time, or a new one after each restart. If no device is expected, all
+// receivers with a command are awaited, so that a failure is never overlooked. Otherwise, the others are left out.
 package engine

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -50,6 +51,8 @@ type Record struct {
 	Earlier string `json:"earlier,omitempty"`
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
+	// Role is the Audience.For of the last standing offer of this content, unless it was published once since then.
+	Role string `json:"role,omitempty"`
 	Source
 	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
 	Past string `json:"past,omitempty"`
@@ -73,7 +76,8 @@ func (r Record) IsTombstone() bool { return r.SHA256 == "" }
 
 // Accept returns the updated record for an offer of the content with the given digest, or an error
 // if the receiver must keep its current version. An offer of the current content is never an error,
-// but changes the record only if it is a newer publication.
+// but changes the record only if it is a newer publication. The order starts afresh for a role's
+// standing offer if the receiver has lost the role for which it got its version.
 //
 // offer is nil if the publisher does not number its publications. Any content is then accepted,
 // except a rollback to a replaced version. A rollback is accepted only from the process that sent
@@ -86,14 +90,21 @@ func (r Record) IsTombstone() bool { return r.SHA256 == "" }
 func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error) {
 	isSame := digest == r.SHA256
 	var err error
-	if offer != nil {
-		err = r.checkNumbered(digest, offer)
-	} else {
+	var role string
+	switch {
+	case offer == nil:
 		err = r.checkUnnumbered(digest, from)
+	case offer.For != "" && r.Role != "" && !hasWord(offer.Roles, r.Role):
+		r.Seen = ""
+		role = offer.For
+	default:
+		err = r.checkNumbered(digest, offer)
+		role = offer.For
 	}
 	hasValidNumber := offer != nil && err == nil
 	switch {
 	case isSame && !hasValidNumber:
+		r.Role = cmp.Or(r.Role, role)
 		return r, nil
 	case err != nil:
 		return r, err
@@ -103,6 +114,7 @@ func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error)
 		r.Since = r.Stamp
 	}
 	r.Unnumbered = offer == nil
+	r.Role = role
 	if offer != nil {
 		r.Stamp = offer.Stamp
 		r.Seen = r.Seen.Merge(offer.After).With(offer.Stamp)
@@ -114,9 +126,12 @@ func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error)
 func (r Record) checkNumbered(digest string, offer *Offer) error {
 	_, wasReplaced := r.pastSource(digest)
 	hasHadContent := wasReplaced || digest == r.SHA256
+	isReturning := hasWord(r.Earlier, publicationID(offer.Stamp, digest)) // with a role that the receiver had lost
 	switch {
 	case r.Seen.Covers(offer.Stamp):
 		return ErrSuperseded
+	case isReturning && offer.After.Covers(r.Stamp):
+		return nil
 	case slices.ContainsFunc(r.publications(), offer.Only.lacks):
 		return ErrForgotten
 	case offer.Presumed && hasHadContent:
@@ -176,6 +191,7 @@ func (r Record) replaced(digest string, from Source) Record {
 	r.Earlier = joinLast(r.publications(), maxPast)
 	r.SHA256 = digest
 	r.Since = ""
+	r.Role = ""
 	r.Refusal = Refusal{}
 	r.Source = from
 	return r

@@ -35,7 +35,12 @@ func (s *orderScript) do(l *enginetest.Line) string {
 		s.offers[name].Fresh = false
 		return ""
 	case "offer":
-		return s.offer(s.offers[name], l.After("to").Word())
+		e, device := s.offers[name], l.After("to").Word()
+		e.Audience = Audience{}
+		if e.Source != "" && l.Accept("with") {
+			e.Audience = Audience{For: e.Role, Roles: l.Rest()}
+		}
+		return s.offer(e, device)
 	case "backup", "restore":
 		s.copyLedger(name, verb == "restore")
 		return ""
@@ -136,5 +141,5 @@ func (s *orderScript) accept(device, version string, offer *Offer, from Source) 
 }
 
 func describe(r Record) string {
-	return fmt.Sprintf("has %s as %q seen=%q past=%q%s\n", r.SHA256, r.Stamp, r.Seen, r.Past, flag(r.Unnumbered, "unnumbered"))
+	return fmt.Sprintf("has %s as %q seen=%q past=%q%s%s\n", r.SHA256, r.Stamp, r.Seen, r.Past, flag(r.Unnumbered, "unnumbered"), flag(r.Role != "", "for "+r.Role))
 }

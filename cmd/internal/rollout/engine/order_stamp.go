@@ -12,6 +12,8 @@ const (
 	maxOrigins = 32
 	// maxStamp is the length limit of a Stamp, in bytes.
 	maxStamp = 48
+	// maxRole is the length limit of a role, in bytes, with room for folding.
+	maxRole = 256
 	// maxPast is the number of replaced versions of a file that are remembered.
 	maxPast = 16
 	// shortDigest is the number of hex digits by which a replaced version is recognized.
@@ -125,12 +127,20 @@ type Offer struct {
 	// Label names the version for people. It has no effect on which offer is accepted.
 	Label string `json:"label,omitempty"`
 	Claim
+	Audience
+}
+
+// An Audience says why a standing offer is meant for the receiver that gets it. It is zero unless a role is the
+// reason. The publisher supplies it, because a new roster may reach the receiver later. A ledger does not store it.
+type Audience struct {
+	For   string `json:"for,omitempty"`   // that role, folded
+	Roles string `json:"roles,omitempty"` // all roles of the receiver, folded, and separated by spaces
 }
 
 // IsValid reports whether an offer from a peer is well-formed.
 func (o *Offer) IsValid() bool {
 	_, number := o.Stamp.parse()
-	return number > 0 && o.After.IsValid() && o.Only.isValid() && o.Claim.IsValid()
+	return number > 0 && o.After.IsValid() && o.Only.isValid() && o.Claim.IsValid() && len(o.For) <= maxRole
 }
 
 // UnknownSender is the Claim.Sender of a publisher that cannot store its ledger, and so has a new origin in each run.

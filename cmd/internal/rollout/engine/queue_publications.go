@@ -196,6 +196,7 @@ func (e *Queue) Describe(f File) Item {
 func (item *Item) setOrder(r *Record) {
 	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
 	item.Stamp = r.Stamp
+	item.Role = r.Role
 	if r.Unnumbered || r.Stamp == "" {
 		item.Stamp = UnknownStamp
 	}

@@ -88,6 +88,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 	for i, result := range q.results {
 		if result.State == Absent && q.isBlocked[i] {
 			result.State = Waiting
+			result.Blocked = true
 		}
 		if q.unsent[i] {
 			updates = append(updates, Update{Index: i, Result: result, Seen: string(q.seen[i]), Since: q.since[i]})

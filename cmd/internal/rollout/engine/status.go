@@ -50,6 +50,8 @@ type Result struct {
 	Reason string `json:"reason,omitempty"`
 	// Earlier means that the command had already succeeded before this run of the publisher.
 	Earlier bool `json:"earlier,omitempty"`
+	// Blocked accompanies Waiting if the command that is running is that of another version.
+	Blocked bool `json:"blocked,omitempty"`
 }
 
 // Sanitized returns r with a reason of at most MaxReason bytes. An unknown state, which a later
@@ -72,6 +74,8 @@ type Update struct {
 	Seen string `json:"seen,omitempty"`
 	// Since accompanies Seen if the content came with an earlier publication: see Record.Since.
 	Since Stamp `json:"since,omitempty"`
+	// Instead is the running version, if the file is OK but Trail.Displaced returns it.
+	Instead string `json:"instead,omitempty"`
 }
 
 // Item is a file in the inventory of a receiver.
@@ -94,6 +98,8 @@ type Item struct {
 	Stamp Stamp `json:"publication,omitempty"`
 	// Next is the start of the digest of the newest accepted publication, if that is another version.
 	Next string `json:"next,omitempty"`
+	// Role is the Record.Role of that publication.
+	Role string `json:"role,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`
 }

@@ -40,7 +40,7 @@ const (
 	Stores
 	// Runs is a receiver with a command.
 	Runs
-	// OtherKind peers announce something else, as publishers do. They are polled like Stores.
+	// OtherKind peers announce something else, as publishers do. Some become receivers later.
 	OtherKind
 )
 
@@ -91,6 +91,7 @@ type Tally struct {
 	receivers []*receiver // in the order of their discovery
 	index     receiverIndex
 	clients   map[zre.ID]map[curve.Key]*client // what the file servers have seen of each peer
+	connected map[Identity]*Peer               // the peers of the view
 	online    map[Identity]*receiver           // the responsive peers of the view; nil for those that are not tracked
 	announced map[topic]announcement           // the reports on the current files; at most maxAnnounced
 
@@ -118,10 +119,15 @@ func NewTally(cfg TallyConfig) *Tally {
 // Begin starts the wait for expected devices.
 func (e *Tally) Begin(now time.Time) { e.began = now }
 
-// SetDevices replaces the expected devices.
+// SetDevices replaces the expected devices. The driver calls it whenever the roster changes.
 func (e *Tally) SetDevices(devices []Device) {
 	e.devices = indexDevices(devices)
 	e.hasLooked = false
+	for _, r := range e.receivers {
+		if e.cfg.Stay && r.counts[Conflict] > 0 {
+			e.startOver(r) // It may have lost the role for which it has kept its version.
+		}
+	}
 }
 
 // SetFiles replaces the published files. Receivers are asked about them after the next Look.
@@ -155,12 +161,12 @@ func (e *Tally) Look(now time.Time, view View) {
 	if view.Behind > 0 || hasProgressed {
 		e.lastProgress = now
 	}
-	connected := make(map[Identity]*Peer, len(view.Peers))
+	e.connected = make(map[Identity]*Peer, len(view.Peers))
 	for i := range view.Peers {
-		connected[view.Peers[i].Identity] = &view.Peers[i]
+		e.connected[view.Peers[i].Identity] = &view.Peers[i]
 	}
 	for _, r := range e.receivers {
-		e.update(now, r, connected[r.peer.Identity])
+		e.update(now, r, e.connected[r.peer.Identity])
 	}
 	if e.index.isStale {
 		e.index = indexReceivers(e.receivers)
@@ -179,7 +185,7 @@ func (e *Tally) Look(now time.Time, view View) {
 		e.startTurns(now)
 	}
 	e.pruneReceivers()
-	e.pruneClients(now, connected)
+	e.pruneClients(now)
 }
 
 // discover begins to track a peer, if it is new and has a command, may report a conflict, or is
@@ -191,7 +197,7 @@ func (e *Tally) discover(now time.Time, p *Peer) *receiver {
 		}
 	}
 	receivesFiles := p.TakesOffers || p.IsSubscribed
-	isExpectedReceiver := receivesFiles && e.isExpected(p)
+	isExpectedReceiver := receivesFiles && e.IsExpected(p)
 	if p.Kind != Runs && p.Kind != Stores && !isExpectedReceiver {
 		return nil
 	}
@@ -208,7 +214,15 @@ func (e *Tally) discover(now time.Time, p *Peer) *receiver {
 	return r
 }
 
-func (e *Tally) isExpected(p *Peer) bool { return e.devices.of(p) != nil }
+// IsExpected reports whether a peer is a node of an expected device.
+func (e *Tally) IsExpected(p *Peer) bool { return e.devices.of(p) != nil }
+
+// LeavesOut reports whether a peer may have a command, although other devices are expected. It is neither sent the
+// files nor queried, because a query is an offer.
+func (e *Tally) LeavesOut(p *Peer) bool {
+	mayInstall := p.Kind == Runs || p.Kind == OtherKind
+	return mayInstall && len(e.devices.all) > 0 && !e.IsExpected(p)
+}
 
 // update records whether a receiver is connected, and starts or stops its poll. p is the peer with
 // the receiver's identity, or nil.
@@ -226,12 +240,12 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 		r.lastChange = now
 	}
 	e.index.setCopy(r, r.hasCopy && r.isResponsive())
-	if isBystander := r.peer.Kind == Stores && !e.isExpected(&r.peer); isBystander != r.isBystander {
+	isLeftOut := e.LeavesOut(&r.peer) && !r.holdsTurn
+	if isBystander := isLeftOut || (r.peer.Kind == Stores && !e.IsExpected(&r.peer)); isBystander != r.isBystander {
 		r.isBystander = isBystander
-		r.results = nil // a bystander's results do not show whether it has the files
-		r.version = 0
+		e.startOver(r) // a bystander's results do not show whether it has the files
 	}
-	if mustReinstall := e.cfg.Reinstall && e.isExpected(&r.peer); mustReinstall != r.mustReinstall {
+	if mustReinstall := e.cfg.Reinstall && e.IsExpected(&r.peer); mustReinstall != r.mustReinstall {
 		r.mustReinstall = mustReinstall
 		r.results = nil // they answer another question
 		r.version = 0
@@ -243,7 +257,7 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 		r.assign(e.files)
 	}
 	awaitsTurn := e.isBatched() && !r.holdsTurn
-	if !isOnline || awaitsTurn {
+	if !isOnline || awaitsTurn || isLeftOut {
 		e.stopPoll(r)
 		return
 	}
@@ -295,7 +309,7 @@ func (e *Tally) pruneReceivers() {
 	e.receivers = slices.DeleteFunc(e.receivers, func(r *receiver) bool {
 		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
 		owesResult := r.isInvolved && !e.cfg.Stay
-		matters := r.isOnline || owesResult || e.isExpected(&r.peer)
+		matters := r.isOnline || owesResult || e.IsExpected(&r.peer)
 		stillMatters := matters && !isReplaced[r]
 		if r.holdsTurn || stillMatters {
 			return false

@@ -29,7 +29,7 @@ type Turn struct {
 	Earlier   bool   `json:"earlier,omitempty"` // it confirmed one, but may have changed since
 	// Obstacle is why it did not get the files in its last turn, although it was responsive. It gets another one.
 	Obstacle string `json:"obstacle,omitempty"`
-	// Inherited means that it is Running because of an earlier version, and has not been offered this one.
+	// Inherited means that it is Running because of another version, and has not been sent this one.
 	Inherited bool `json:"inherited,omitempty"`
 }
 
@@ -141,7 +141,7 @@ func (e *Tally) queueDevices(now time.Time) {
 func (e *Tally) startTurns(now time.Time) {
 	for room := e.cfg.Batch - len(e.updating()); room > 0 && len(e.queue) > 0; e.queue = e.queue[1:] {
 		d := e.queue[0]
-		if r := e.nextReceiver(d, time.Time{}); r != nil && e.mayStart(d.id) {
+		if r := e.nextReceiver(d, time.Time{}); r != nil && e.mayStart(d.id) && !e.awaitsTrial(now, d.id, r) {
 			e.giveTurn(now, d.id, r)
 			room--
 		}
@@ -217,8 +217,9 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		isOverdue = e.hasTimedOut(deadline, r)
 	}
 	mayContinue := !e.isHalted() || turn.isCutOff()
-	isSilent := r == nil || !r.hasAnswered
+	isSilent := r == nil || !r.hasAnswered || !r.isOnline
 	mayStart := r != nil && mayContinue && r.isResponsive()
+	isUnsent := !turn.Running || turn.Inherited
 	switch {
 	case turn.Inherited && isOverdue && isSilent:
 		e.setTurn(id, Turn{}) // The earlier version is to blame, so this is not a failure.
@@ -238,7 +239,18 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		r.hadTurn = false
 	case isOverdue:
 		e.timeOut(now, id, r)
-	case r.hasAnswered:
+	case !r.hasAnswered:
+	case isUnsent && !e.progress.Proven && r.isBusy(turn):
+		turn = turn.running(r)
+		turn.Inherited = true
+		e.setTurn(id, turn)
+	case isUnsent && r.counts[Waiting]+r.counts[Failed] == 0 && e.awaitsTrial(now, id, r):
+		turn.Running = false // Another device has started while this one was busy or slow.
+		turn.Inherited = false
+		e.setTurn(id, turn)
+		e.releaseTurn(id)
+		r.hadTurn = false
+	default:
 		turn = turn.running(r)
 		if r.counts[Failed] > 0 {
 			turn.Failure = r.failureText()

@@ -11,6 +11,7 @@ import (
 // version of the files.
 type Progress struct {
 	Stopped  bool                `json:"stopped,omitempty"`  // too many devices have failed
+	Proven   bool                `json:"proven,omitempty"`   // the command of some device has succeeded
 	Turns    map[string]Turn     `json:"turns,omitempty"`    // by Device.id
 	Installs map[string]Installs `json:"installs,omitempty"` // by receiver.lasting; at most maxWatched
 }
@@ -43,6 +44,7 @@ func (e *Tally) setTurn(id string, turn Turn) {
 		return
 	}
 	e.progress.Turns[id] = turn
+	e.progress.Proven = e.progress.Proven || (turn.Confirmed && turn.Command)
 	e.isUnsaved = true
 	e.turns.unsaved[id] = turn
 	e.turns.count(old, -1)
@@ -67,7 +69,7 @@ func (e *Tally) turnID(stored string) string {
 // Resume sets the files, and continues their roll-out from the stored progress. For a new publication,
 // only the unfinished turns remain, because those devices may still be installing.
 func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool) {
-	next := Progress{Stopped: stored.Stopped && !isNew, Turns: map[string]Turn{}, Installs: map[string]Installs{}}
+	next := Progress{Stopped: stored.Stopped && !isNew, Proven: stored.Proven, Turns: map[string]Turn{}, Installs: map[string]Installs{}}
 	for name, installs := range stored.Installs { // in any order
 		if !isNew {
 			installs.last = now // wall clocks cannot tell how long the publisher was down
@@ -145,7 +147,7 @@ func (e *Tally) TakeTurns() *Progress {
 	if len(e.turns.unsaved) == 0 {
 		return nil
 	}
-	changes := &Progress{Stopped: e.progress.Stopped, Turns: e.turns.unsaved}
+	changes := &Progress{Stopped: e.progress.Stopped, Proven: e.progress.Proven, Turns: e.turns.unsaved}
 	e.turns.unsaved = map[string]Turn{}
 	return changes
 }
@@ -169,7 +171,7 @@ func (e *Tally) Saved() (released []zre.ID) {
 // For a file without a name, it reports whether the client's activity counts as progress.
 func (e *Tally) MaySend(id Identity, file File) bool {
 	r, isIdentified := e.online[id]
-	if r != nil && r.cannotReinstall() {
+	if (r != nil && r.cannotReinstall()) || e.mayBeLeftOut(id) {
 		return false
 	}
 	if file.Name == "" {
@@ -194,4 +196,16 @@ func (e *Tally) MaySend(id Identity, file File) bool {
 	_, isAssigned := r.results[file]
 	isItsTurn := r.mayDownload && isAssigned
 	return !e.isBatched() || isItsTurn
+}
+
+// mayBeLeftOut reports whether LeavesOut applies to a client, or may do so once its node has entered the mesh.
+func (e *Tally) mayBeLeftOut(id Identity) bool {
+	p := e.connected[id]
+	if c := e.client(id); p == nil && c != nil {
+		p = c.peer
+	}
+	if p == nil {
+		return len(e.devices.all) > 0 && !id.ID.IsZero()
+	}
+	return e.LeavesOut(p)
 }

@@ -14,7 +14,7 @@ type receiver struct {
 	isOnline bool
 	// isInvolved means that it has received a file, or has tried to.
 	isInvolved bool
-	// isBystander means that it has no command and is not expected, so only its conflicts matter.
+	// isBystander means that it is not expected, and runs no command for the files, so only its conflicts matter.
 	isBystander bool
 	// mustReinstall means that it is expected in a roll-out with TallyConfig.Reinstall.
 	mustReinstall bool

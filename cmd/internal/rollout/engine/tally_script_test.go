@@ -160,7 +160,7 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 		s.engine.Resume(s.now, readFiles(l), s.disk, isNew)
 	case "save":
 		if p := s.engine.TakeProgress(); p != nil {
-			s.disk = Progress{p.Stopped, maps.Clone(p.Turns), maps.Clone(p.Installs)}
+			s.disk = Progress{p.Stopped, p.Proven, maps.Clone(p.Turns), maps.Clone(p.Installs)}
 		}
 		s.engine.Saved()
 	case "publisher-left":
@@ -172,7 +172,7 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 	case "answer":
 		poll := s.poll(l)
 		file := parseGroupFile(l.Word())
-		result := Result{State: State(l.Word()), Earlier: l.Accept("earlier")}
+		result := Result{State: State(l.Word()), Earlier: l.Accept("earlier"), Blocked: l.Accept("blocked")}
 		if l.Accept("exit") {
 			result.Exit = l.Number()
 		}

@@ -41,10 +41,10 @@ func (e *Tally) touch(now time.Time, id Identity) *client {
 	return c
 }
 
-func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
+func (e *Tally) pruneClients(now time.Time) {
 	for id, byKey := range e.clients { // in any order
 		for key, c := range byKey { // in any order
-			if connected[Identity{ID: id, Key: key}] == nil && now.Sub(c.lastSeen) > clientRetention {
+			if e.connected[Identity{ID: id, Key: key}] == nil && now.Sub(c.lastSeen) > clientRetention {
 				delete(byKey, key)
 			}
 		}

@@ -81,7 +81,7 @@ func (e *Tally) subjects() (all []subject) {
 	}
 	for _, r := range e.receivers {
 		wasReached := r.isOnline || r.isInvolved
-		runsCommand := r.peer.Kind == Runs && r.acceptsFiles() && wasReached
+		runsCommand := r.peer.Kind == Runs && !r.isBystander && r.acceptsFiles() && wasReached
 		needsVerdict := runsCommand || r.counts[Conflict] > 0
 		if !needsVerdict || isCounted[r] {
 			continue
@@ -91,18 +91,6 @@ func (e *Tally) subjects() (all []subject) {
 		}
 	}
 	return all
-}
-
-// Unexpected returns the names of the receivers that are not expected, but run their command for the files.
-func (e *Tally) Unexpected() (names []string) {
-	for _, r := range e.receivers {
-		installs := r.hasWorked || (r.hasAnswered && r.counts[Absent] > 0)
-		if r.peer.Kind == Runs && installs && !e.isExpected(&r.peer) {
-			names = append(names, r.name())
-		}
-	}
-	slices.Sort(names)
-	return names
 }
 
 // isSecondNode reports whether an expected device runs r next to its best receiver, which may be nil.

@@ -41,6 +41,8 @@ type Install struct {
 	Time   int64  `json:"time,omitempty"`
 	// IsCause means that the change from Trail.Before is attributed to this file.
 	IsCause bool `json:"cause,omitempty"`
+	// Led is the version to which an install of this name, or the reboot after it, has changed, as DIGEST/TAG.
+	Led string `json:"led,omitempty"`
 }
 
 // Fallback returns Behind if the running version has returned to one from before the last install. It returns
@@ -112,6 +114,10 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 		if isUpdate || (isReinstall && !isKnown) {
 			isCause[name] = true
 		}
+		if isReinstall && next.Led != next.Digest+"/"+Tag(t.Running) {
+			next.Led = "" // The user has asked for this, so only its own effect counts.
+			installs[name] = next
+		}
 		hasReinstall = hasReinstall || isReinstall
 	}
 	if len(isCause) > 0 && t.Running != "" {
@@ -150,6 +156,9 @@ func (t *Trail) settle(running string, cameWithInstall bool) {
 		t.IsAstray = false
 		t.Later = withVersions(t.Later, tag)
 		t.HasLeft = t.Before != ""
+		if t.HasLeft {
+			t.credit(tag)
+		}
 		if cameWithInstall && t.HasLeft {
 			t.Proven = running
 		}

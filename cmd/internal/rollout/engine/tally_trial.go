@@ -1,0 +1,46 @@
+package engine
+
+import "time"
+
+// Until some command has succeeded, the files are on trial, and one device installs them at a time. Receivers
+// without a command neither wait for the trial nor end it.
+
+// awaitsTrial reports whether r, which belongs to the device with that ID, must wait for the result of another one.
+// That lasts for TallyConfig.Wait, unless one more failure could exceed the limit by more than one.
+func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
+	if e.progress.Proven || r.peer.Kind != Runs || e.progress.Turns[id].isCutOff() {
+		return false
+	}
+	atRisk := e.turns.failures
+	for _, other := range e.updating() {
+		turn, holder := e.progress.Turns[other], e.holders[other]
+		began := e.resumed
+		if holder != nil {
+			began = holder.turnBegan
+		}
+		switch age := now.Sub(began) - e.view.ConnectTime; {
+		case other == id, turn.Inherited:
+		case !turn.Running: // Its query may start the command. If it does not answer, it has probably lost power.
+			if holder.peer.Kind == Runs && age < gatherTime {
+				return true
+			}
+		case !turn.Command:
+		case age < e.cfg.Wait:
+			return true
+		default:
+			atRisk++
+		}
+	}
+	return atRisk > e.cfg.MaxFailures
+}
+
+// isBusy reports whether r is still installing another version. Only Result.Blocked proves that, but receivers of
+// release 0.10.0 do not set it.
+func (r *receiver) isBusy(turn Turn) bool {
+	for _, result := range r.results { // in any order
+		if result.State == Waiting && (result.Blocked || turn.Inherited) {
+			return true
+		}
+	}
+	return false
+}

@@ -12,7 +12,12 @@ import (
 // A neededFile is missing from the inbox, although a subscription to the peer may have listed it as consumed.
 type neededFile struct {
 	peer zyre.ID
-	name string
+	name string // empty if any subscription may be stale
+}
+
+func (v inboxView) Resubscribe(peer zyre.ID) {
+	v.c.needed.Store(neededFile{peer: peer}, true)
+	v.c.recheckSoon()
 }
 
 // requestAgain has the sender send a file that was delivered and removed, unless it counts as installed.
@@ -30,7 +35,7 @@ func (c *Content) dropStaleSubscriptions() {
 		c.needed.Delete(key)
 		needed := key.(neededFile)
 		for id, s := range c.publishers {
-			if _, wasListed := s.rights.consumed.Load(needed.name); wasListed && id.peer == needed.peer {
+			if _, wasListed := s.rights.consumed.Load(needed.name); id.peer == needed.peer && (wasListed || needed.name == "") {
 				c.disconnect(context.Background(), id)
 			}
 		}

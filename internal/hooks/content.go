@@ -200,6 +200,8 @@ type Inbox interface {
 	Has(ctx context.Context, from zre.ID, f File) (bool, error)
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f File) error
+	// Resubscribe makes a publisher announce its files again soon. It does not block.
+	Resubscribe(peer zre.ID)
 	// Dir returns the directory of the inbox.
 	Dir() string
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Call it at most once.

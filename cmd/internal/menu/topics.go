@@ -58,11 +58,11 @@ command failed. Otherwise, it lists the devices that did not confirm. To retry
 those, run it again. Publish every version under the same name (--as), so that
 you can roll back by publishing the old file.
 
---expect only says which devices to wait for; other receivers get the file too.
-To do more, add these flags to "zyre publish":
+Only the devices in --expect install the file, but receivers without a command
+get it too. To do more, add these flags to "zyre publish":
 
   --role sensor     send only to the roster's members with this role
-  --batch 5         update only the expected devices, five at a time
+  --batch 5         update one device, and after a success, five at a time
   --max-failures 1  with --batch, tolerate one failure instead of none
   --wait 5m         wait this long for a device that is offline or rebooting
   --stay            keep running, and update devices as they come online

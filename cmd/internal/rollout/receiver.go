@@ -153,6 +153,9 @@ func (r *Receiver) apply(input func()) {
 	if len(effects.Records) > 0 || len(effects.Store) > 0 || effects.Listed {
 		r.changed.Broadcast()
 	}
+	for _, publisher := range effects.Resubscribe {
+		r.inbox.Resubscribe(publisher)
+	}
 	if effects.Queued {
 		clock.Wake(r.queued)
 	}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -142,6 +143,32 @@ func (t *Table) newestNamesakes() map[namesake]uint64 {
 		}
 	}
 	return newest
+}
+
+// Totals returns how many transfers have succeeded, and how many were unnecessary. A receiver that restarts counts once.
+func (t *Table) Totals() (sent, had uint64) {
+	had = t.had
+	rows := slices.Collect(maps.Values(t.rows))
+	order.Sort(rows, func(a, b *row) int { return cmp.Compare(a.joined, b.joined) })
+	last := map[namesake]*row{}
+	for _, r := range rows {
+		var before *row
+		for _, n := range r.namesakes() {
+			if old := last[n]; old != nil && (n.inbox != "" || len(old.conns) == 0) {
+				before = old
+			}
+			last[n] = r
+		}
+		if before == nil {
+			continue
+		}
+		for _, f := range t.files { // in any order
+			if c := r.cell(f); c.kind() == Listed && before.cell(f).revision() == c.revision() {
+				had--
+			}
+		}
+	}
+	return t.sent, had
 }
 
 func (t *Table) addShortfall(now time.Time, w *Wait, r *row, v *Verdict) {

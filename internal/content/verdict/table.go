@@ -164,9 +164,6 @@ func (t *Table) IsPublished(name Name) bool { return t.files[name] != nil }
 // HasCopy reports whether a receiver has the published version of a file.
 func (t *Table) HasCopy(name Name) bool { return t.IsPublished(name) && t.files[name].copies > 0 }
 
-// Totals returns how many transfers have succeeded, and how many were unnecessary.
-func (t *Table) Totals() (sent, had uint64) { return t.sent, t.had }
-
 // find returns the row of a node and the column of a file, if it has that digest.
 func (t *Table) find(id Identity, version File) (r *row, f *file, ok bool) {
 	r = t.rows[rowID{Identity: id}]

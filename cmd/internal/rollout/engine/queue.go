@@ -37,6 +37,8 @@ type QueueEffects struct {
 	Store []JournalEntry
 	// Updated lists the queries that have new updates. It may contain duplicates.
 	Updated []*Query
+	// Resubscribe lists the publishers that may have sent a file before, or had it rejected, and must send it again.
+	Resubscribe []zre.ID
 	// Queued means that Next has a job to return.
 	Queued bool
 	// Listed means that the result of List may have changed. So do Records and Store.

@@ -119,7 +119,12 @@ func (e *Queue) supersede(path, digest string) {
 func (e *Queue) judge(from Sender, asked *Asked) error {
 	switch {
 	case asked.Offer != nil:
-		return e.Admit(asked.File, from, asked.Offer)
+		old := e.recordOf(asked.File)
+		err := e.Admit(asked.File, from, asked.Offer)
+		if next := e.recordOf(asked.File); old.Role != "" && next.Role != "" && next.Role != old.Role {
+			e.effects.Resubscribe = append(e.effects.Resubscribe, from.ID)
+		}
+		return err
 	case from.IsNumbered:
 		return nil // the name belongs to another sender, which the check of the disk reports
 	}

@@ -121,8 +121,14 @@ func (e *Tally) Begin(now time.Time) { e.began = now }
 
 // SetDevices replaces the expected devices. The driver calls it whenever the roster changes.
 func (e *Tally) SetDevices(devices []Device) {
+	old := e.devices
 	e.devices = indexDevices(devices)
 	e.hasLooked = false
+	for _, d := range old.all {
+		if e.devices.byID[d.id] == nil {
+			delete(e.progress.Installs, d.id) // If it returns without the files, that is not a loop.
+		}
+	}
 	for _, r := range e.receivers {
 		if e.cfg.Stay && r.counts[Conflict] > 0 {
 			e.startOver(r) // It may have lost the role for which it has kept its version.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"database/sql"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -220,7 +219,7 @@ func (s *salvager) readLeaves(t table) {
 // usedLeaves returns the leaf pages of all tables. Free pages still contain letters that have been delivered, so it
 // returns nothing if their list is damaged.
 func (s *salvager) usedLeaves() []uint32 {
-	isFree := s.freePages()
+	isFree := sqlitefile.Pages(s.page).Free()
 	if isFree == nil {
 		return nil
 	}
@@ -230,31 +229,12 @@ func (s *salvager) usedLeaves() []uint32 {
 	return slices.DeleteFunc(leaves, func(page uint32) bool { return isFree[page] })
 }
 
-// freePages returns the set of free pages, or nil if their list is damaged. The list is a chain of trunk pages, each
-// with the number of the next trunk, a count, and that many page numbers: see https://sqlite.org/fileformat2.html.
-func (s *salvager) freePages() map[uint32]bool {
-	const firstTrunkAt, freeCountAt = 32, 36
-	number := binary.BigEndian.Uint32
-	var data []byte
-	read := func(page uint32) bool {
-		err := s.old.QueryRow("SELECT data FROM sqlite_dbpage WHERE pgno = ?", page).Scan(&data)
-		return !errors.Is(err, sql.ErrNoRows) && s.ok(err)
-	}
-	if !read(1) {
+// page implements sqlitefile.Pages.
+func (s *salvager) page(number uint32) (data []byte) {
+	if err := s.old.QueryRow("SELECT data FROM sqlite_dbpage WHERE pgno = ?", number).Scan(&data); errors.Is(err, sql.ErrNoRows) || !s.ok(err) {
 		return nil
 	}
-	count := number(data[freeCountAt:])
-	isFree := map[uint32]bool{}
-	for trunk := number(data[firstTrunkAt:]); trunk != 0 && !isFree[trunk] && read(trunk); trunk = number(data) {
-		isFree[trunk] = true
-		for i := range min(number(data[4:]), uint32(len(data)/4-2)) {
-			isFree[number(data[8+4*i:])] = true
-		}
-	}
-	if uint32(len(isFree)) != count || isFree[0] {
-		return nil
-	}
-	return isFree
+	return data
 }
 
 // readRows reads the rows that a clause selects, and reports whether it has reached their end.

@@ -14,10 +14,15 @@ const microsPerMinute = 60_000_000
 
 // Append implements store.Store, in one transaction.
 func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
+	return s.append(ctx, records, nil)
+}
+
+// append gives the records new places, unless places has one for each.
+func (s *Store) append(ctx context.Context, records []zrelog.Record, places []store.Cursor) error {
 	var sealed []block.Block
 	err := s.write(ctx, func(ctx context.Context, w *writer) error {
 		w.addsRecords = true
-		err := w.append(ctx, records)
+		err := w.append(ctx, records, places)
 		sealed = w.sealed
 		return err
 	})
@@ -27,7 +32,7 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 	return err
 }
 
-func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
+func (w *writer) append(ctx context.Context, records []zrelog.Record, places []store.Cursor) error {
 	ids, err := w.nextIDs(ctx)
 	if err != nil {
 		return err
@@ -43,13 +48,17 @@ func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
 			return err
 		}
 		filed, start := store.Filed(r), len(b.contents)
+		place := store.Cursor{At: block.Micros(filed), Seq: ids.take()}
+		if places != nil {
+			place = places[i]
+		}
 		b.contents = block.AppendContent(b.contents, r)
 		b.add(block.Record{
 			Shape: block.Shape{Source: c.Source, Node: c.Node, Peer: c.Peer, Group: c.Group, Level: r.Level, Event: r.Event},
-			Place: store.Cursor{At: block.Micros(filed), Seq: ids.take()}, Time: r.Time, Received: r.Received,
+			Place: place, Time: r.Time, Received: r.Received,
 			Seq: int64(r.Seq), Flags: uint8(c.Flags), IsFiledLate: filed != r.Time, Content: b.contents[start:],
 		})
-		tally.Add(r, &c, block.Micros(filed)/microsPerMinute, 0)
+		tally.Add(r, &c, place.At/microsPerMinute, 0)
 	}
 	for _, records := range b.byKind {
 		if err := w.addRecords(ctx, ids, records); err != nil {

@@ -45,12 +45,12 @@ func (c *counter) take() int64 {
 	return c.last
 }
 
-// nextIDs must be called before the transaction deletes a block. The numbers start above those of version 3.
+// nextIDs must be called before the transaction deletes a block.
 func (w *writer) nextIDs(ctx context.Context) (*counter, error) {
 	var c counter
 	s, err := w.prepared(ctx, "SELECT coalesce(max(id), ?) FROM blocks")
 	if err == nil {
-		err = s.QueryRowContext(ctx, slots).Scan(&c.last)
+		err = s.QueryRowContext(ctx, w.firstID).Scan(&c.last)
 	}
 	return &c, err
 }

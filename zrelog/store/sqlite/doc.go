@@ -15,6 +15,11 @@
 // A log of version 3 has a row for each record instead. A search scans those, and a collector moves them into
 // blocks in the background; see Open.
 //
+// # Damage
+//
+// A block with a wrong checksum is skipped and reported. If SQLite rejects any other page, the store salvages all intact
+// blocks: with Options.ReadOnly into a temporary file, and without Options.Existing into a file that replaces the log.
+//
 // # Durability
 //
 // The database uses WAL mode with synchronous=NORMAL: when Append returns, the data has been handed

@@ -30,7 +30,7 @@ func ImportedFile(file, lines int) (all []zrelog.Record) {
 // pileUp seals each file in a block of its own, and merges none, like release 0.10.0.
 func pileUp(t *testing.T, s *Store, files int) {
 	for file := range files {
-		check.NoError(t, s.write(t.Context(), func(ctx context.Context, w *writer) error { return w.append(ctx, ImportedFile(file, 20)) }))
+		check.NoError(t, s.write(t.Context(), func(ctx context.Context, w *writer) error { return w.append(ctx, ImportedFile(file, 20), nil) }))
 		check.NoError(t, s.sealAll(t.Context()))
 	}
 }

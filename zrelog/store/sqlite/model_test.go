@@ -98,6 +98,10 @@ func (m *model) step() {
 	case n < 68:
 		m.checkCounts()
 		m.checkSnapshot()
+	case n < 70:
+		m.importFiles()
+	case n < 71:
+		m.damageSomePage()
 	default:
 		m.checkQuery(m.filter())
 	}
@@ -162,7 +166,28 @@ func (m *model) append() {
 			batch[len(batch)-1].Attrs = map[string]any{"padding": strings.Repeat("-", 20_000)}
 		}
 	}
-	if m.s.w.layout.hasBlocks {
+	m.add(batch)
+}
+
+// importFiles adds a pile of blocks that cover the last hours.
+func (m *model) importFiles() {
+	for range pileSize {
+		check.NoError(m.t, m.s.sealAll(m.t.Context()))
+		batch := make([]zrelog.Record, 5)
+		for i := range batch {
+			batch[i] = m.record(0)
+			batch[i].Time -= int64(len(batch)-i) * int64(time.Hour)
+		}
+		m.add(batch)
+	}
+	check.NoError(m.t, m.s.sealAll(m.t.Context()))
+	for m.s.mergePile(m.t.Context(), &block.Block{Newest: block.MaxMicros}) {
+		m.checkQuery(m.filter())
+	}
+}
+
+func (m *model) add(batch []zrelog.Record) {
+	if layoutOf(m.t, m.s).hasBlocks {
 		check.NoError(m.t, m.s.Append(m.t.Context(), batch))
 	} else {
 		m.s.appendVersion3(m.t, batch)

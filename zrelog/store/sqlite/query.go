@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
@@ -81,15 +82,20 @@ func (v view) entries(ctx context.Context, hits []*hit) ([]store.Entry, error) {
 	}
 	entries := make([]store.Entry, len(hits))
 	for i := 0; i < len(hits) && err == nil; i++ {
-		h, from := hits[i], runs[hits[i].Source]
-		entries[i] = store.Entry{Place: h.Place, Record: zrelog.Record{
-			Time: h.Time, Received: h.Received, Node: from.node, Name: from.name, Run: from.start, Seq: uint64(h.Seq),
-			Peer: *peers[h.Peer], Level: h.Level, Event: h.Event, Group: *groups[h.Group], Text: h.Text(),
-		}}
-		tables.SetFlags(&entries[i].Record, int64(h.Flags))
-		entries[i].Attrs, err = h.Attrs()
+		h := hits[i]
+		entries[i], err = entryOf(&h.Record, runs[h.Source], *peers[h.Peer], *groups[h.Group])
 	}
 	return entries, err
+}
+
+func entryOf(r *block.Record, from *run, peer zre.ID, group string) (e store.Entry, err error) {
+	e = store.Entry{Place: r.Place, Record: zrelog.Record{
+		Time: r.Time, Received: r.Received, Node: from.node, Name: from.name, Run: from.start, Seq: uint64(r.Seq),
+		Peer: peer, Level: r.Level, Event: r.Event, Group: group, Text: r.Text(),
+	}}
+	tables.SetFlags(&e.Record, int64(r.Flags))
+	e.Attrs, err = r.Attrs()
+	return e, err
 }
 
 // fill sets the values for the keys of byID, with a query that selects an ID and columns for a list of them. An ID

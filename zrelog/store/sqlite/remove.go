@@ -44,7 +44,10 @@ func (s *Store) remove(ctx context.Context, r removal) (removed int64, err error
 		err = s.writeStep(ctx, removeStep, func(ctx context.Context, w *writer, kib int64) error {
 			next = r // The transaction may fail.
 			next.quotas = maps.Clone(r.quotas)
-			return w.removeStep(ctx, &next, kib)
+			if err := w.removeStep(ctx, &next, kib); len(r.broken) == broken {
+				return err
+			}
+			return store.ErrCorrupt // Unlike SQLite's error, it does not start a repair.
 		})
 		if errors.Is(err, store.ErrCorrupt) && len(r.broken) > broken {
 			err = nil
@@ -68,7 +71,7 @@ func (w *writer) removeStep(ctx context.Context, r *removal, kib int64) error {
 	if r.quotas != nil {
 		r.reporters = onlyNodes(setOf(slices.Collect(maps.Keys(r.quotas))))
 	}
-	blocks := view{reader{w.conn}, layout{hasBlocks: true}} // Rows are never removed, but upgraded.
+	blocks := view{reader: reader{w.conn}, layout: layout{hasBlocks: true}} // Rows are never removed, but upgraded.
 	result, err := blocks.find(ctx, r.criteria, int(kib*hitsPerKiB), removeTimeout)
 	if err != nil {
 		return err

@@ -15,8 +15,8 @@ import (
 )
 
 // moved reports whether the path no longer names the open file, because a user has moved
-// the log to start a new one, or has mounted another disk.
-func (w *writer) moved() bool { return disk.StoreMoved(w.path, w.file) }
+// the log to start a new one, or has mounted another disk, or because it was repaired.
+func (w *writer) moved() bool { return w.db == nil || disk.StoreMoved(w.path, w.file) }
 
 // reopenMoved checkpoints the file that was moved, and continues in the file at the original path,
 // creating it if necessary. The caller must hold mu.
@@ -92,12 +92,19 @@ func setAside(path string, log *slog.Logger) error {
 	return disk.FlushName(aside)
 }
 
-// newWriterAfterCrash is like newWriter, but sets aside a log that cannot be opened because parts
-// of it are zeroed, and starts a new one. A file of another program is left alone.
+// newWriterAfterCrash is like newWriter, but rebuilds a log that is too damaged to be opened. If that fails, and parts
+// of it are zeroed, it sets it aside and starts a new one. A file of another program is left alone.
 func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, error) {
 	w, err := newWriter(ctx, path, o)
 	if sqlitefile.NeedsRollbackJournal(path, err) && sqlitefile.UseRollbackJournal(path) == nil {
 		w, err = newWriter(ctx, path, o)
+	}
+	if isDamage(err) && !o.Existing {
+		repairErr := rebuild(ctx, path, o.Logger, func() {}, func() {})
+		if repairErr == nil {
+			return newWriter(ctx, path, o)
+		}
+		warnOfRepair(o.Logger, path, repairErr)
 	}
 	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && disk.StartsWithZeros(path)
 	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && disk.EndsWithZeros(path)

@@ -35,7 +35,8 @@ type Options struct {
 	// Existing makes Open return store.ErrMissing if there is no file.
 	Existing bool
 	// ReadOnly opens an existing file only for reading: Append and Prune return
-	// store.ErrReadOnly. Another program may write to the file at the same time.
+	// store.ErrReadOnly. Another program may write to the file at the same time, but
+	// once the store has salvaged a damaged log, it sees no further records.
 	ReadOnly bool
 	// Sync makes Append wait until the data is on disk, so that it also survives a power failure.
 	// This costs a few milliseconds per batch.
@@ -59,12 +60,15 @@ type Store struct {
 	isUpgrading atomic.Bool        // an upgrade in the background is making progress
 
 	reserveFile *os.File // has the reserve; may be nil
+	readFlags   string   // what a data source name needs to read the file
 
 	mu         sync.Mutex
 	w          *writer    // guarded by mu; nil if the file may only be read
 	inherited  []position // kept until a moved file has a successor; guarded by mu
 	reserved   int64      // bytes in the reserve; guarded by mu
 	pruneSpace int64      // bytes that Prune needs; guarded by mu
+	repaired   time.Time  // when a repair was last attempted; guarded by mu
+	copyDir    string     // contains the copy that a reader has salvaged; guarded by mu
 
 	// reading is read-locked by each query, and write-locked while the file is replaced. Lock
 	// order: mu, reading.
@@ -107,8 +111,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 			return nil, s.wrapError(err)
 		}
 	}
-	source := readSource(path)
-	if err = s.openReaders(source); err != nil {
+	if err = s.openReaders(readSource(path)); err != nil {
 		return s, err
 	}
 	if !o.ReadOnly {
@@ -117,15 +120,17 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		}
 		return s, ctx.Err()
 	}
-	err = s.checkVersion(ctx)
+	check := func(bool) error { return s.checkVersion(ctx) }
+	err = s.repairing(ctx, check)
 	code := sqlitefile.Code(err)
 	cannotCreateFiles := code == sqlitefile.ReadOnly || code == sqlitefile.CannotOpen
 	if cannotCreateFiles && !pending(path) {
 		// SQLite cannot create its auxiliary files next to the database. No program can be writing
 		// to it then, so it is safe to read without them.
 		_ = s.read.Close()
-		if err = s.openReaders(source + "&immutable=1"); err == nil {
-			err = s.checkVersion(ctx)
+		s.readFlags = "&immutable=1"
+		if err = s.openReaders(readSource(path) + s.readFlags); err == nil {
+			err = s.repairing(ctx, check)
 		}
 	}
 	return s, s.wrapError(err)
@@ -191,7 +196,7 @@ func (s *Store) Close() error {
 	var err error
 	if s.read != nil {
 		s.finishMove()
-		err = s.read.Close()
+		err = errors.Join(s.read.Close(), os.RemoveAll(s.copyDir))
 	}
 	if s.w != nil {
 		s.freeReserve()                     // for the last checkpoint
@@ -216,7 +221,7 @@ func (s *Store) wrapError(err error) error {
 		return store.ErrClosed
 	}
 	if sqlitefile.Code(err) == sqlitefile.Corrupt {
-		return fmt.Errorf("%w (%w): move %s away to start a new log, and salvage its records with \"zyre log export\"", store.ErrCorrupt, err, s.path)
+		return fmt.Errorf("%w (%w): a collector rebuilds %s if the disk has room for a copy; otherwise, move it away to start a new log", store.ErrCorrupt, err, s.path)
 	}
 	if meaning := errorsByCode[sqlitefile.Code(err)]; meaning != nil {
 		return fmt.Errorf("%w (%w)", meaning, err)

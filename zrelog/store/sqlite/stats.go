@@ -10,9 +10,9 @@ import (
 )
 
 // Stats implements store.Store. It reads the per-minute totals, not the records themselves.
-func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
-	st := tables.NewStats()
-	err := s.view(ctx, func(v view) error {
+func (s *Store) Stats(ctx context.Context) (st store.Stats, err error) {
+	err = s.view(ctx, func(v view) error {
+		st = tables.NewStats()
 		if err := v.readExtent(ctx, &st); err != nil {
 			return err
 		}
@@ -66,25 +66,26 @@ func sizeOf(ctx context.Context, q queryer) (bytes int64, err error) {
 
 // Last implements store.Store.
 func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, err error) {
-	s.reading.RLock()
-	defer s.reading.RUnlock()
 	var last int64
-	err = s.read.QueryRowContext(ctx, "SELECT coalesce(max(last), 0) FROM sources WHERE run = ? AND node = (SELECT id FROM nodes WHERE uuid = ?)",
-		run, node[:]).Scan(&last)
-	return uint64(last), s.wrapError(err)
+	err = s.view(ctx, func(v view) error {
+		return v.QueryRowContext(ctx, "SELECT coalesce(max(last), 0) FROM sources WHERE run = ? AND node = (SELECT id FROM nodes WHERE uuid = ?)",
+			run, node[:]).Scan(&last)
+	})
+	return uint64(last), err
 }
 
 // Nodes implements store.Store.
-func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
-	s.reading.RLock()
-	defer s.reading.RUnlock()
-	condition := "uuid <> zeroblob(16)"
-	switch has, err := hasLifetimes(ctx, s.read); {
-	case err != nil:
-		return nil, s.wrapError(err)
-	case has:
-		condition += " AND NOT (" + hasOnlyPosition + ")"
-	}
-	nodes, err := tables.Nodes(ctx, reader{s.read}, condition)
-	return nodes, s.wrapError(err)
+func (s *Store) Nodes(ctx context.Context) (nodes []store.Node, err error) {
+	err = s.view(ctx, func(v view) error {
+		condition := "uuid <> zeroblob(16)"
+		switch has, err := hasLifetimes(ctx, v); {
+		case err != nil:
+			return err
+		case has:
+			condition += " AND NOT (" + hasOnlyPosition + ")"
+		}
+		nodes, err = tables.Nodes(ctx, v, condition)
+		return err
+	})
+	return nodes, err
 }

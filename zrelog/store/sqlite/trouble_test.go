@@ -115,19 +115,17 @@ func TestCorruptionIsReported(t *testing.T) {
 	if err := os.WriteFile(path, b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := sqlite.Open(t.Context(), path, sqlite.Options{})
-	if err == nil {
-		defer s.Close()
-		_, err = s.Query(t.Context(), store.Filter{Limit: store.MaxLimit})
-	}
-	if !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("query: %v", err)
-	}
-	if s == nil {
-		return
-	}
-	if err := s.Append(t.Context(), lines(10)); !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("append: %v", err)
+	for _, o := range []sqlite.Options{{ReadOnly: true}, {}} {
+		s := openFile(t, path, o)
+		var last error
+		for _, last = range store.All(t.Context(), s, store.Filter{}) {
+		}
+		if !errors.Is(last, store.ErrCorrupt) {
+			t.Errorf("%+v: query: %v", o, last)
+		}
+		if err := s.Append(t.Context(), lines(10)); !o.ReadOnly && err != nil {
+			t.Errorf("%+v: append: %v", o, err)
+		}
 	}
 }
 

@@ -188,3 +188,15 @@ func TestTheViewShowsEveryRecordOrFails(t *testing.T) { // It is not parallel, b
 		}
 	}
 }
+
+func TestAUsersViewDoesNotStallTheUpgrade(t *testing.T) {
+	t.Parallel()
+	s := check.Must(Open(t.Context(), CreateVersion3(t, numbered(0, 10)), Options{Existing: true}))
+	defer s.Close()
+	check.NoError(t, s.w.alter(t.Context(), "CREATE VIEW errors AS SELECT * FROM log; CREATE VIEW texts AS SELECT text FROM records"))
+	check.NoError(t, s.upgradeInSteps(t.Context()))
+	check.Equal(t, "the layout", layoutOf(t, s), layout{hasBlocks: true})
+	var views int
+	check.NoError(t, s.read.QueryRow("SELECT count(*) FROM sqlite_schema WHERE type = 'view'").Scan(&views))
+	check.Equal(t, "views", views, 3)
+}

@@ -21,19 +21,26 @@ const (
 	maxKeyShift = 1_000_000
 )
 
-// rowColumns selects the columns for scanRow.
-const rowColumns = "SELECT r.key, r.source, r.node, r.peer, r.grp, r.level, r.event, r.time, r.received, r.filed, r.seq, r.flags, r.text, r.attrs "
+// rowColumns selects the columns for scanRow, in the order in which they are stored. The first rowNumbers are numbers.
+const (
+	rowColumns = "SELECT r.key, r.time, r.received, r.source, r.seq, r.flags, r.level, r.event, r.node, r.peer, r.grp, r.text, r.attrs "
+	rowNumbers = 11
+)
 
-func scanRow(rows *sql.Rows) (r block.Record, err error) {
-	var key, filed, level, event, flags int64
+func scanRow(rows *sql.Rows) (block.Record, error) {
+	var n [rowNumbers]int64
 	var text string
 	var attrs []byte // RawBytes would lock rows while a scan reads a block, and deadlock if it is canceled.
-	err = rows.Scan(&key, &r.Source, &r.Node, &r.Peer, &r.Group, &level, &event, &r.Time, &r.Received, &filed, &r.Seq, &flags, &text, &attrs)
-	r.Place = store.Cursor{At: key / slots, Seq: key % slots}
-	r.Level = zrelog.Level(level)
-	r.Event = zrelog.Event(event)
-	r.Flags = uint8(flags)
-	r.IsFiledLate = filed != r.Time
+	err := rows.Scan(&n[0], &n[1], &n[2], &n[3], &n[4], &n[5], &n[6], &n[7], &n[8], &n[9], &n[10], &text, &attrs)
+	return rowRecord(n, text, attrs), err
+}
+
+func rowRecord(n [rowNumbers]int64, text string, attrs []byte) block.Record {
+	r := block.Record{
+		Place: store.Cursor{At: n[0] / slots, Seq: n[0] % slots}, Time: n[1], Received: n[2], Seq: n[4], Flags: uint8(n[5]),
+		Shape: block.Shape{Source: n[3], Level: zrelog.Level(n[6]), Event: zrelog.Event(n[7]), Node: n[8], Peer: n[9], Group: n[10]},
+	}
+	r.IsFiledLate = store.Filed(&zrelog.Record{Time: r.Time, Received: r.Received}) != r.Time
 	r.Content = jsonstring.Append(make([]byte, 0, len(`"",`)+len(text)+len(attrs)), text)
 	switch {
 	case len(attrs) == 0:
@@ -42,7 +49,7 @@ func scanRow(rows *sql.Rows) (r block.Record, err error) {
 	default: // They would invalidate a whole block.
 		r.Content = append(jsonstring.Append(append(r.Content, `,{"damaged":`...), string(attrs)), '}')
 	}
-	return r, err
+	return r
 }
 
 // A rowSource provides the rows of a scan.

@@ -13,6 +13,8 @@ import (
 type view struct {
 	reader
 	layout
+
+	canRepair bool // an error of SQLite starts a repair
 }
 
 // A layout says where a log has its records. Another program can change that between two transactions.
@@ -37,8 +39,12 @@ func readLayout(ctx context.Context, q queryer) (l layout, err error) {
 	return l, err
 }
 
-// view runs work in a transaction with a consistent snapshot.
+// view runs work in a transaction with a consistent snapshot. It may run it twice.
 func (s *Store) view(ctx context.Context, work func(view) error) error {
+	return s.repairing(ctx, func(isFirst bool) error { return s.viewOnce(ctx, isFirst, work) })
+}
+
+func (s *Store) viewOnce(ctx context.Context, canRepair bool, work func(view) error) error {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
 	tx, err := s.read.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
@@ -48,7 +54,7 @@ func (s *Store) view(ctx context.Context, work func(view) error) error {
 	defer func() { _ = tx.Rollback() }() // it has changed nothing
 	l, err := readLayout(ctx, tx)
 	if err == nil {
-		err = work(view{reader{tx}, l})
+		err = work(view{reader{tx}, l, canRepair})
 	}
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err() // The driver may report only that the transaction has ended.

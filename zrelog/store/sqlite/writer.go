@@ -27,6 +27,8 @@ type writer struct {
 	log  *slog.Logger
 	// layout is that of the current transaction, or of the last one.
 	layout layout
+	// firstID is where the numbers of an empty log start: above those of version 3.
+	firstID int64
 
 	addsRecords bool           // in the current transaction
 	sealed      []block.Block  // the periods of the blocks that it has sealed
@@ -35,7 +37,7 @@ type writer struct {
 
 // newWriter opens a log, or creates one.
 func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
-	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, damaged: map[int64]bool{}, log: o.Logger}
+	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, damaged: map[int64]bool{}, firstID: slots, log: o.Logger}
 	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
 		if _, err := disk.PrepareDatabase(path); err != nil {
@@ -76,7 +78,8 @@ func (w *writer) setUp(ctx context.Context, o Options) error {
 	}
 	for _, pragma := range []string{
 		"auto_vacuum = INCREMENTAL", "journal_mode = " + journal, "synchronous = " + durable,
-		"fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the disk.
+		"fullfsync = ON",          // On macOS, a plain fsync leaves the data in the cache of the disk.
+		"legacy_alter_table = ON", // Otherwise, a user's view of the old tables keeps them from being renamed.
 		fmt.Sprintf("cache_size = -%d", writerCache), fmt.Sprintf("wal_autocheckpoint = %d", walPages),
 	} {
 		if _, err := w.conn.ExecContext(ctx, "PRAGMA "+pragma); err != nil {
@@ -95,7 +98,7 @@ func (w *writer) setUp(ctx context.Context, o Options) error {
 }
 
 // view returns the view of the current transaction.
-func (w *writer) view() view { return view{reader{w.conn}, w.layout} }
+func (w *writer) view() view { return view{reader: reader{w.conn}, layout: w.layout} }
 
 // alter changes the schema.
 func (w *writer) alter(ctx context.Context, script string) error {
@@ -164,6 +167,10 @@ func (w *writer) exec(ctx context.Context, text string, args ...any) error {
 // write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
 // outcome of a canceled commit would be unknown. The deadline of ctx limits only the wait for a lock.
 func (s *Store) write(ctx context.Context, work func(context.Context, *writer) error) error {
+	return s.repairing(ctx, func(bool) error { return s.writeOnce(ctx, work) })
+}
+
+func (s *Store) writeOnce(ctx context.Context, work func(context.Context, *writer) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {

@@ -64,7 +64,7 @@ const (
 	SpoolSuffix    = "-spool"      // of the records whose commit a collector is delaying
 	RotateSuffix   = "-rotate"     // of a request to rotate a log
 	RecordSuffix   = ".record"     // of a voter's copy of its lease's record
-	RescueSuffix   = ".recovering" // of the directory in which a damaged letter box is rebuilt
+	RescueSuffix   = ".recovering" // of the directory in which a damaged letter box or log is rebuilt
 )
 
 // SideSuffixes turn the name of a log, box, map or voter's file into those of the files that its program trusts.

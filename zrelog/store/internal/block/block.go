@@ -42,6 +42,12 @@ func Open(records []*Record) Block {
 	return withData(records, len(data), data)
 }
 
+// Lost returns a sealed block that stands for records which could not be salvaged. Its checksum is wrong, so it is
+// reported and pruned like any damaged block.
+func Lost(kind Kind, oldest, newest, records int64) Block {
+	return Block{Kind: kind, Oldest: oldest, Newest: newest, Records: records, Size: 2, Data: []byte("[]"), Summaries: [][]byte{}}
+}
+
 func withData(records []*Record, size int, data []byte) Block {
 	b := Block{
 		Kind: KindOf(records[0].Event), Oldest: math.MaxInt64, Records: int64(len(records)),

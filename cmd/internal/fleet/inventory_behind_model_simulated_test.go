@@ -206,7 +206,7 @@ func stateDir() string { return filepath.Join(check.Must(os.UserConfigDir()), "z
 // loseLedger follows the guide for a new gateway. If no device is suitable, it keeps the old gateway's state.
 func (m *targetModel) loseLedger() {
 	m.mu.Lock()
-	i := slices.IndexFunc(m.sensors, func(d *targetDevice) bool { return d.isUp && d.installed == m.target })
+	i := slices.IndexFunc(m.sensors, func(d *targetDevice) bool { return d.isUp && d.installed == m.target && !d.hasFallenBack })
 	m.mu.Unlock()
 	if i < 0 {
 		return

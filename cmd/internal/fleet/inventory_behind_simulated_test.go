@@ -180,16 +180,16 @@ func TestARepairedDeviceNoLongerCountsAsFailed(t *testing.T) {
 	})
 }
 
-func TestExpectWarnsOfOtherInstalls(t *testing.T) {
+func TestExpectListsTheOtherInstallers(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		f.device("lamp")
 		f.device("door")
-		f.start(f.deviceConfig("ann"), install("gw1"))
-		for batch, want := range []int{1, 0} {
+		f.device("ann")
+		for batch := range 2 {
 			var warnings strings.Builder
 			opt := publish.Options{Label: fmt.Sprint(batch), Expect: []string{"lamp"}, Batch: batch, Stderr: &warnings}
 			check.NoError(t, f.run(f.publisherConfig(), f.publisher(opt, io.Discard, nil)))
-			check.Equal(t, warnings.String(), strings.Count(warnings.String(), "will install fw too, including door:"), want)
+			check.Equal(t, warnings.String(), strings.Count(warnings.String(), "not sent to ann, door:"), 1)
 		}
 	})
 }

@@ -41,6 +41,15 @@ func TestACommandRunsOnceForEachMirroredVersion(t *testing.T) {
 	}
 }
 
+func TestAMirrorLeavesOutACommandThatIsNotSelected(t *testing.T) {
+	t.Parallel()
+	l := newInstallingLab(t, "echo ran")
+	l.publish("--mirror --expect=other --wait=3s", 1, "not sent to lab:", "confirmed by 0 of 1")
+	wantRuns(t, l.receiver, 0)
+	l.publish("--mirror --expect=lab", 0, "confirmed by 1 device")
+	wantRuns(t, l.receiver, 3)
+}
+
 func TestAFailedCommandFailsAMirrorAndRunsAgainInTheNextRun(t *testing.T) {
 	l := newInstallingLab(t, `echo ran; ! grep -q bad "$ZYRE_FILE"`)
 	l.put(l.src, "a=bad")

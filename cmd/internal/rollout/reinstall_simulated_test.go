@@ -39,9 +39,9 @@ func TestReinstallRunsOnceOnTheExpectedDevices(t *testing.T) {
 		keeper.reboot()
 		deleter.reboot()
 		gw.run(20 * time.Second)
-		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other",
+		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper",
 			"FAILED unable it cannot reinstall, and was left out: --reinstall needs zyre receive of release 0.9.0 or later")
-		expectReports(t, gw.news, "CONFIRMED deleter", "CONFIRMED keeper", "CONFIRMED other")
+		expectReports(t, gw.news, "CONFIRMED deleter", "CONFIRMED keeper")
 		keeper.expectRuns(t, "v1 v1")
 		deleter.expectRuns(t, "v1 v1")
 		other.expectRuns(t, "v1")

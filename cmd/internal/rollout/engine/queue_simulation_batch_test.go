@@ -148,6 +148,7 @@ func (f *fleet) advance() {
 		_ = json.Unmarshal(f.disk, &stored) // startPublisher checks it
 		maps.Copy(stored.Turns, changes.Turns)
 		stored.Stopped = changes.Stopped
+		stored.Proven = changes.Proven
 		f.disk, _ = json.Marshal(stored)
 	}
 	f.engine.Saved()
@@ -222,7 +223,7 @@ func (f *fleet) checkLimits() {
 		case f.cfg.Batch == 0:
 		case updating > f.cfg.Batch:
 			m.failf("%d devices are updating in a batch of %d", updating, f.cfg.Batch)
-		case f.isBad && reached > f.cfg.Batch+f.cfg.MaxFailures:
+		case f.isBad && reached > f.cfg.MaxFailures+1:
 			m.failf("a bad image reached %d devices with %+v", reached, f.cfg)
 		}
 	}

@@ -84,7 +84,7 @@ func TestABlockedVersionOutlastsItsPublisher(t *testing.T) {
 			gw.Stop()
 		}
 		answer := check.Must(ask(t.Context(), newProbe(lan), lamp, queryBody("run", fileWith("fw", "v2"))))
-		check.Equal(t, "the answers", strings.ReplaceAll(answer, `[{"index":0,"state":"waiting"}]`+"\n", ""), `[{"index":0,"state":"ok"}]`)
+		check.Equal(t, "the answers", strings.ReplaceAll(answer, `[{"index":0,"state":"waiting","blocked":true}]`+"\n", ""), `[{"index":0,"state":"ok"}]`)
 		lamp.expectRuns(t, "v1 v2")
 	})
 }

@@ -96,7 +96,7 @@ for target in "${targets[@]}"; do
 	fi
 	name=zyre_$suffix
 	cp -r "$common" "$work/$name"
-	[[ $GOOS != linux ]] || cp -r packaging/{scripts,systemd,desktop} "$work/$name"
+	[[ $GOOS != linux ]] || cp -r packaging/{scripts,systemd,systemd-preset,desktop} "$work/$name"
 	archive zyre "$name"
 	[[ $GOOS == linux ]] || continue
 	archive zyre-device "zyre-device_$suffix"

@@ -28,6 +28,8 @@ contents:
   - { src: dist/build/package/THIRD_PARTY_LICENSES, dst: /usr/share/doc/zyre/THIRD_PARTY_LICENSES }
   - { src: dist/build/package/systemd/, dst: /usr/lib/systemd/system/, type: tree, packager: deb }
   - { src: dist/build/package/systemd/, dst: /usr/lib/systemd/system/, type: tree, packager: rpm }
+  - { src: dist/build/package/systemd-preset/90-zyre.preset, dst: /usr/lib/systemd/system-preset/90-zyre.preset, packager: deb }
+  - { src: dist/build/package/systemd-preset/90-zyre.preset, dst: /usr/lib/systemd/system-preset/90-zyre.preset, packager: rpm }
   - { src: dist/build/package/desktop/zyre-chat.desktop, dst: /usr/share/applications/zyre-chat.desktop }
   - { src: dist/build/package/desktop/zyre-chat.svg, dst: /usr/share/icons/hicolor/scalable/apps/zyre-chat.svg }
   # rpm removes only the directories that a package lists.

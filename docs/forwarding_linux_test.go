@@ -180,6 +180,7 @@ journalctl() {
 		esac
 		shift
 	done
+	[ "$first" != 0 ] || [ "$limit" = all ] || first=$(tail -n "$limit" journal | head -n 1)
 	[ "$limit" != all ] || limit=99999
 	awk "\$1 >= $first && ++n > $skip && n <= $skip + $limit { print \$1, \$1 - $(cat reused) }" journal |
 		sed "s/\(.*\) \(.*\)/{\"MESSAGE\":\"\1\",\"__CURSOR\":\"s=$(cat series);i=\2;b=1;m=\1\"}/"
@@ -193,8 +194,6 @@ STATE_DIRECTORY=. RUNTIME_DIRECTORY=.
 )
 echo 1 >series
 echo 0 >reused
-seq 3 >journal
-forward
 `
 
 // TestForwardJournal runs the script while the journal changes. It must send every entry once.
@@ -217,7 +216,19 @@ func TestForwardJournal(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			check := fmt.Sprintf("; forward; seq %d | cmp - received; forward; seq %[1]d | cmp - received", c.last)
-			runWithScript(t, "forward-journal", forwardJournalSetup+c.events+check)
+			runWithScript(t, "forward-journal", forwardJournalSetup+"seq 3 >journal; forward; "+c.events+check)
 		})
 	}
+}
+
+// TestForwardJournalExitsOnAFailure also shows that the next run starts where the first one did, 10,000 entries back.
+func TestForwardJournalExitsOnAFailure(t *testing.T) {
+	t.Parallel()
+	runWithScript(t, "forward-journal", forwardJournalSetup+`
+seq 10005 >journal
+(zyre() { echo no roster >&2; return 2; }; set +e; forward 2>printed; [ $? = 1 ])
+grep 'no roster' printed
+seq 10009 >journal
+forward
+seq 6 10009 | cmp - received`)
 }

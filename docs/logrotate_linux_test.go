@@ -52,6 +52,7 @@ type rotatedLog struct {
 func TestForwardFileWithLogrotate(t *testing.T) {
 	t.Parallel()
 	needPrograms(t, "logrotate", "zcat", "xz")
+	canRunReleased := exec.Command("zcat", "-f", os.DevNull).Run() == nil // not with BusyBox
 	for seed := range *logrotateSeeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
@@ -65,7 +66,7 @@ func TestForwardFileWithLogrotate(t *testing.T) {
 				l.forward(script)
 				l.rotate()
 				l.forward(script)
-			case seed%2 == 0 && !strings.Contains(l.compression, "xz"):
+			case seed%2 == 0 && !strings.Contains(l.compression, "xz") && canRunReleased:
 				script = releasedForwardFile
 			default:
 				l.banner = "started\n"

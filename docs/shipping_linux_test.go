@@ -100,7 +100,7 @@ type shipping struct {
 func newShipping(t *testing.T) *shipping {
 	t.Helper()
 	t.Parallel()
-	needPrograms(t, "curl", "flock", "split", "tac")
+	needPrograms(t, "curl", "flock", "tac")
 	s := &shipping{t: t, server: &victoriaLogs{room: 1 << 30}, bin: t.TempDir(), dir: t.TempDir()}
 	server := httptest.NewServer(s.server)
 	t.Cleanup(server.Close)
@@ -221,6 +221,13 @@ func TestShipLogKeepsALogThatItCannotExport(t *testing.T) {
 	s := newShipping(t)
 	s.collect("a")
 	writeFile(t, filepath.Join(s.dir, "../damaged"), "")
+	s.ship("shipping.db", "")
+}
+
+func TestShipLogKeepsALogThatItCannotSplit(t *testing.T) {
+	s := newShipping(t)
+	s.collect("a")
+	s.stub("mkdir", `command -p mkdir "$1" && ln -s /dev/full "$1/part-0000000001"`)
 	s.ship("shipping.db", "")
 }
 

@@ -17,7 +17,7 @@ step_modules() {
 step_lint() {
 	local module
 	if need shellcheck shellcheck; then
-		shellcheck packaging/*.sh packaging/scripts/*
+		shellcheck packaging/*.sh packaging/scripts/* .ci/systemd/*.sh
 	fi
 	install_tool "$golangci"
 	"$CI_CACHE/bin/golangci-lint" fmt --diff || die "run: golangci-lint fmt" # also files for other systems
@@ -44,33 +44,6 @@ step_vuln() {
 # grpc: unmodified gRPC runs over streams. The test is a separate module, so that go.mod does not list gRPC.
 # After an update of the dependencies, run go mod tidy there too.
 step_grpc() { (cd interop/grpc && run_tests .); }
-
-# packages: builds the last commit's packages for amd64. Each contains the scripts, and those for systems with systemd
-# contain the units, which are valid and not enabled.
-step_packages() {
-	need_linux && need bsdtar libarchive-tools && need systemd-analyze systemd || return 0
-	local dir=$scratch/packages root file
-	git clone -q . "$dir"
-	GOGC=$tool_gogc "$dir/packaging/build.sh" linux/amd64
-	mkdir "$dir"/{deb,rpm,apk,archive}
-	bsdtar -xOf "$dir"/dist/*.deb 'data.tar*' | bsdtar -xC "$dir/deb"
-	bsdtar -xC "$dir/rpm" -f "$dir"/dist/*.rpm
-	bsdtar -xC "$dir/apk" -f "$dir"/dist/*.apk
-	bsdtar -xC "$dir/archive" -f "$dir"/dist/zyre_*.tar.gz --strip-components 1
-	for root in "$dir"/{deb,rpm,apk}/usr/bin "$dir/archive/scripts"; do
-		for file in "$dir"/packaging/scripts/*; do
-			cmp "$file" "$root/${file##*/}"
-			[[ -x $root/${file##*/} ]] || die "$root/${file##*/} is not executable"
-		done
-	done
-	bsdtar -xOf "$dir"/dist/zyre-device_*.tar.gz '*/scripts/install-firmware' | cmp - "$dir/packaging/scripts/install-firmware"
-	for root in "$dir"/{deb,rpm}/usr/lib/systemd/system "$dir/archive/systemd"; do
-		diff -r "$dir/packaging/systemd" "$root"
-	done
-	! grep -E 'systemctl.* (enable|preset|start)' "$dir/packaging/postinstall.sh" || die "the packages must not enable a unit"
-	sed -i "s#/usr/bin/\(zyre\|forward-\|ship-log\)#$dir/deb&#" "$dir"/archive/systemd/*
-	systemd-analyze verify --man=no "$dir"/archive/systemd/*
-}
 
 # outside: does what a user does, with a module zip as from a proxy, and with git: installs the command, and
 # tests a program that uses packages zyre and zyretest.

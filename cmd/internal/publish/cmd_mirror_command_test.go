@@ -42,7 +42,6 @@ func TestACommandRunsOnceForEachMirroredVersion(t *testing.T) {
 }
 
 func TestAMirrorLeavesOutACommandThatIsNotSelected(t *testing.T) {
-	t.Parallel()
 	l := newInstallingLab(t, "echo ran")
 	l.publish("--mirror --expect=other --wait=3s", 1, "not sent to lab:", "confirmed by 0 of 1")
 	wantRuns(t, l.receiver, 0)

@@ -195,6 +195,18 @@ func TestInstallFirmwareTellsARestartFromAFallback(t *testing.T) {
 	}
 }
 
+// TestInstallFirmwareKeepsAFallback flashes during the last boot that slot A has left, before it is marked as good.
+func TestInstallFirmwareKeepsAFallback(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	b := newBoard(t, "crashes", 0)
+	b.write("A.left", "1")
+	b.powerOn()
+	b.run("./attempt")
+	b.settle()
+	b.expect("old", "1")
+}
+
 // TestInstallFirmwareRetries has the marker of an install whose last attempt was canceled.
 func TestInstallFirmwareRetries(t *testing.T) {
 	long.Only(t)

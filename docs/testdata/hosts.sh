@@ -85,7 +85,7 @@ save() {
 await() {
 	local output deadline=$((SECONDS + ${timeout:-90}))
 	until output=$("${@:2}" 2>&1 || true) && grep -Eqz "$1" <<<"$output"; do
-		((SECONDS < deadline)) || { echo "nothing matches $1 in: $output" && exit 1; }
+		((SECONDS < deadline)) || { echo "nothing matches $1 in: $output" >&2 && exit 1; }
 		sleep 1
 	done
 	echo "$output"

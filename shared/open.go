@@ -179,9 +179,7 @@ func (sm *Map) awaitContent(ctx context.Context) error {
 
 // abort closes a map that has not opened, without waiting for peers.
 func (sm *Map) abort() error {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	if err := sm.Close(ended); !errors.Is(err, context.Canceled) {
+	if err := sm.Close(clock.Canceled(context.Background())); !errors.Is(err, context.Canceled) {
 		return err
 	}
 	return nil

@@ -35,8 +35,8 @@ func badValue(value string, err error) error {
 // configError turns the error for a field of a zyre.Config into a UsageError that names
 // the flag or variable. It returns other errors as they are.
 func configError(fs *pflag.FlagSet, err error) error {
-	var wrong *zyre.ConfigError
-	if !errors.As(err, &wrong) {
+	wrong, ok := errors.AsType[*zyre.ConfigError](err)
+	if !ok {
 		return err
 	}
 	field, _, _ := strings.Cut(wrong.Field, "[")

@@ -83,9 +83,7 @@ type MeshFlags struct {
 
 // DefaultIDFile keeps the node's ID in a file unless --id-file selects another.
 func (f *MeshFlags) DefaultIDFile(path string) {
-	if f.idFile == "" {
-		f.idFile = path
-	}
+	f.idFile = cmp.Or(f.idFile, path)
 }
 
 // Add registers the flags with cmd.

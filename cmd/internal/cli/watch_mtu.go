@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,8 +34,6 @@ func (f *MeshFlags) leaveAfter(ctx context.Context, node *zyre.Node, err error) 
 		return lifecycle.Leave(node)
 	}
 	// Queued messages cannot be delivered, and err already reports that.
-	hurried, cancel := context.WithCancel(ctx)
-	cancel()
-	_ = node.Close(hurried)
+	_ = node.Close(clock.Canceled(ctx))
 	return nil
 }

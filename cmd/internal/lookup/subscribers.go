@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -32,7 +33,5 @@ func AwaitSubscribers(ctx context.Context, w *Wait, out *console.Printer, topic 
 // HasSubscriber reports whether a topic has a subscriber. The first call makes the node ask its peers for
 // their filters.
 func HasSubscriber(node *zyre.Node, topic string) bool {
-	expired, cancel := context.WithCancel(context.Background())
-	cancel()
-	return node.WaitSubscribers(expired, topic, 1) == nil
+	return node.WaitSubscribers(clock.Canceled(context.Background()), topic, 1) == nil
 }

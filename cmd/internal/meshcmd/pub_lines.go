@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,8 +28,7 @@ const (
 func (p *publisher) publishLines(ctx context.Context, n *zyre.Node, all *fanout.Fanout, out *console.Printer) error {
 	defer lifecycle.DropEvents(n)()
 	sending := context.WithoutCancel(ctx) // A signal ends the input, but the lines that were read are still sent.
-	withoutWaiting, cancel := context.WithCancel(ctx)
-	cancel()
+	withoutWaiting := clock.Canceled(ctx)
 	unheard := 0
 	hadSubscriber := true
 	count, err := p.eachLine(ctx, func(line []byte) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/shared"
@@ -132,9 +133,7 @@ func (b *bridge) hasReceiver(ctx context.Context, topic string) bool {
 	b.mu.Lock()
 	bridges := b.engine.SubscribedBridges(topic)
 	b.mu.Unlock()
-	ctx, cancel := context.WithCancel(ctx)
-	cancel()
-	return b.node.WaitSubscribers(ctx, topic, bridges+1) == nil
+	return b.node.WaitSubscribers(clock.Canceled(ctx), topic, bridges+1) == nil
 }
 
 // importFailure returns the reason for an error of Publish, without the topic that its text contains.

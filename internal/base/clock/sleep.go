@@ -19,3 +19,10 @@ func Sleep(ctx context.Context, d time.Duration) error {
 		return ctx.Err()
 	}
 }
+
+// Canceled returns a copy of ctx that has ended. It makes a blocking call do only what needs no waiting.
+func Canceled(ctx context.Context) context.Context {
+	ctx, cancel := context.WithCancel(ctx)
+	cancel()
+	return ctx
+}

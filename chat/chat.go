@@ -11,6 +11,7 @@ import (
 	"time"
 	"weak"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
@@ -85,7 +86,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if err != nil {
 		return nil, fmt.Errorf("chat: %w", err)
 	}
-	c := &Chat{core: core, seat: core.Host(), events: newEventLog(), logger: cfg.Logger, relayed: make(chan struct{})}
+	c := &Chat{core: core, seat: core.Host(), events: new(eventLog), logger: cfg.Logger, relayed: make(chan struct{})}
 	c.conversations.byID = map[string]weak.Pointer[Conversation]{}
 	var relaying context.Context
 	relaying, c.stopRelay = context.WithCancel(hooks.Of(core.Node()).Ended)
@@ -149,9 +150,7 @@ func (c *Chat) close(ctx context.Context) error {
 		return c.closeErr
 	}
 	var undelivered int
-	select {
-	case <-c.core.Cloned(): // any delay would let it receive more of the clone's private messages
-	default:
+	if !clock.IsClosed(c.core.Cloned()) { // any delay would let a clone receive more of the other's private messages
 		c.core.AwaitMembers(ctx, memberTimeout(ctx), hooks.Of(c.core.Node()).Evidence)
 		if c.core.Dir() == "" {
 			c.core.AwaitCopies(ctx, memberTimeout(ctx))

@@ -130,7 +130,7 @@ func TestEveryWayToStopEndsTheChat(t *testing.T) {
 }
 
 func TestConcurrentReadersEachGetEveryEvent(t *testing.T) {
-	l := newEventLog()
+	l := new(eventLog)
 	l.add(make([]Event, maxEvents))
 	slow := l.firstUnread()
 	fast := l.firstUnread()

@@ -3,6 +3,8 @@ package chat
 import (
 	"context"
 	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 // maxEvents limits the events in an eventLog.
@@ -11,14 +13,12 @@ const maxEvents = 4096
 // An eventLog buffers the latest events for any number of readers. Events are numbered from 0.
 type eventLog struct {
 	mu      sync.Mutex
-	ring    []Event       // event i is at index i % maxEvents
-	count   int64         // events that were added
-	read    int64         // the furthest position of any reader
-	err     error         // set by end
-	changed chan struct{} // closed and replaced by add and end
+	ring    []Event      // event i is at index i % maxEvents
+	count   int64        // events that were added
+	read    int64        // the furthest position of any reader
+	err     error        // set by end
+	changed clock.Signal // broadcast by add and end
 }
-
-func newEventLog() *eventLog { return &eventLog{changed: make(chan struct{})} }
 
 func (l *eventLog) add(events []Event) {
 	l.mu.Lock()
@@ -31,7 +31,7 @@ func (l *eventLog) add(events []Event) {
 		}
 		l.count++
 	}
-	l.wake()
+	l.changed.Broadcast()
 }
 
 // end makes next return err after the last event.
@@ -39,13 +39,7 @@ func (l *eventLog) end(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.err = err
-	l.wake()
-}
-
-// wake wakes the readers. The caller must hold mu.
-func (l *eventLog) wake() {
-	close(l.changed)
-	l.changed = make(chan struct{})
+	l.changed.Broadcast()
 }
 
 func (l *eventLog) firstUnread() int64 {
@@ -79,7 +73,7 @@ func (l *eventLog) await(ctx context.Context, position int64) error {
 		l.mu.Lock()
 		exists := position < l.count
 		err := l.err
-		changed := l.changed
+		changed := l.changed.Next()
 		l.mu.Unlock()
 		switch {
 		case exists:

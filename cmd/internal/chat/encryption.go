@@ -26,16 +26,16 @@ type restart struct {
 
 func (w *controls) EncryptionLock() string { return w.session.opt.Encryption.lock }
 
-func (w *controls) Passphrases() (current string, earlier []string, err error) {
+func (w *controls) Passphrases() (current string, earlier []string) {
 	e := w.session.opt.Encryption
 	if e.lock != "" {
-		return e.current, nil, nil
+		return e.current, nil
 	}
-	earlier, err = e.store.list()
+	earlier, err := e.store.list()
 	if err != nil {
 		w.session.notify("Earlier passphrases may be missing: " + err.Error() + ".")
 	}
-	return e.current, slices.DeleteFunc(earlier, func(other string) bool { return other == e.current }), nil
+	return e.current, slices.DeleteFunc(earlier, func(other string) bool { return other == e.current })
 }
 
 func (w *controls) LastUse(passphrase string) time.Time {

@@ -39,6 +39,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Deleted:
 		delete(c.undelivered, ev.Message.ID)
 		c.display.Deleted(ev.Message)
+		c.notifier.Withdraw(ev.Message.ID)
 	case talk.Read:
 		c.withdrawRead()
 	case talk.Recalled:
@@ -55,6 +56,9 @@ func (c *Session) handleEvent(ev *talk.Event) {
 func (c *Session) onSaid(m talk.Message) {
 	c.style.Number(m)
 	c.display.Said(m)
+	if c.shouldNotify(m) {
+		c.showOnDesktop(m)
+	}
 	if m.Own && m.File != (talk.File{}) {
 		c.onOwnAttachment(m)
 	}
@@ -107,6 +111,7 @@ func (c *Session) onRecalled(room string, messages []talk.Message) {
 		c.style.Number(m)
 	}
 	c.display.Recalled(room, messages)
+	c.notifyOfMissed(messages)
 	if !c.isPiped && !c.explainedMark && slices.ContainsFunc(messages, func(m talk.Message) bool { return m.PassedOn }) {
 		c.explainedMark = true
 		c.note("%s marks history that was relayed by someone other than its author.", ui.PassedOnMark)

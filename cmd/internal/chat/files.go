@@ -41,7 +41,7 @@ type transfers struct {
 	arrived      map[string]bool         // by published name: whether the last transfer succeeded
 	inboxOnly    map[string]bool         // by name: files that were published but not attached
 
-	subscribers subscribers
+	subscribers sync.Map // by zyre.ID: the peers that are connected to fetch the published files
 
 	getting map[string]bool // by message ID: /get is fetching its file
 	tallies map[tally]int
@@ -71,7 +71,7 @@ func newTransfers(core *talk.Chat, opt Options) *transfers {
 	}
 	f.options.Notify = f.notify
 	f.options.Ask = f.wantsPublished
-	hooks.Of(&f.options).OnSubscription = f.subscribers.note
+	hooks.Of(&f.options).OnSubscription = f.noteSubscription
 	return f
 }
 

@@ -6,26 +6,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/chat/photo"
 )
 
-// withLocationWarning extends the arguments of copyFiles: the job also looks for photos and videos that may
-// contain a location, and sent reports them. Files that are sent from the terminal are never changed.
-func (c *Session) withLocationWarning(s selection, job func() error, sent func()) (func() error, func()) {
-	var located []string
-	copyAndCheck := func() error {
-		if err := job(); err != nil {
-			return err
-		}
-		located = locatedFiles(s.files)
-		return nil
-	}
-	return copyAndCheck, func() {
-		sent()
-		const advice = "The terminal sends files unchanged; the chat's web page removes location data."
-		switch {
-		case len(located) == 1:
-			c.note("%s may reveal where it was taken. %s", console.Escape(located[0]), advice)
-		case len(located) > 1:
-			c.note("%s and %d more may reveal where they were taken. %s", console.Escape(located[0]), len(located)-1, advice)
-		}
+// warnOfLocations names the sent files that may contain a location. The terminal never changes a file.
+func (c *Session) warnOfLocations(located []string) {
+	const advice = "The terminal sends files unchanged; the chat's web page removes location data."
+	switch {
+	case len(located) == 1:
+		c.note("%s may reveal where it was taken. %s", console.Escape(located[0]), advice)
+	case len(located) > 1:
+		c.note("%s and %d more may reveal where they were taken. %s", console.Escape(located[0]), len(located)-1, advice)
 	}
 }
 

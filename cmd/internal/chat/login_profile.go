@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -52,9 +53,7 @@ func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) (bool, erro
 	if isEmpty || !slices.Equal(p.Mesh, a.Mesh) {
 		return false, err
 	}
-	if cfg.Name == "" {
-		cfg.Name = p.Name
-	}
+	cfg.Name = cmp.Or(cfg.Name, p.Name)
 	hasOwnRooms := len(cfg.Groups) > 0 && !opt.ResumesRooms
 	if len(p.Rooms) > 0 && !hasOwnRooms {
 		cfg.Groups = p.Rooms

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -18,34 +17,15 @@ import (
 // maxExcerpt limits the text of a notification, in characters.
 const maxExcerpt = 200
 
-// A notifyingDisplay also shows messages as desktop notifications unless a window announces them.
-type notifyingDisplay struct {
-	ui.Display
-	session *Session
-}
-
-func (d notifyingDisplay) Said(m talk.Message) {
-	d.Display.Said(m)
-	if d.session.shouldNotify(m) {
-		d.session.showOnDesktop(m)
-	}
-}
-
-// Recalled notifies the user of the latest message that they have missed from each sender in each conversation.
-func (d notifyingDisplay) Recalled(room string, messages []talk.Message) {
-	d.Display.Recalled(room, messages)
+// notifyOfMissed shows on the desktop the latest message that the user has missed from each sender in each conversation.
+func (c *Session) notifyOfMissed(messages []talk.Message) {
 	isNotified := map[string]bool{}
 	for _, m := range slices.Backward(messages) {
-		if m.Unread && !isNotified[topicOf(m)] && d.session.shouldNotify(m) {
-			d.session.showOnDesktop(m)
+		if m.Unread && !isNotified[topicOf(m)] && c.shouldNotify(m) {
+			c.showOnDesktop(m)
 			isNotified[topicOf(m)] = true
 		}
 	}
-}
-
-func (d notifyingDisplay) Deleted(m talk.Message) {
-	d.Display.Deleted(m)
-	d.session.notifier.Withdraw(m.ID)
 }
 
 // withdrawRead removes the notifications of messages that the user has read, wherever that was.

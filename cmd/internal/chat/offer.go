@@ -35,9 +35,7 @@ func (c *Session) file(ctx context.Context, argument string) {
 		c.publishOversized(ctx, room, s)
 		return
 	}
-	c.copyFiles(s, func() error {
-		return c.withStaged(ctx, s.files, func(uploads []*talk.Upload) error { return c.seat.Send(ctx, room, uploads...) })
-	}, func() {
+	c.copyFiles(s, func() error { return c.sendFiles(ctx, talk.Conversation{Room: room}, s.files) }, func() {
 		switch {
 		case !c.isPiped:
 			c.note("People in %s can download %s while you or someone with a copy is online.", console.Escape(room), s.title())
@@ -76,8 +74,7 @@ func (c *Session) send(ctx context.Context, rest string) {
 	}
 	c.copyFiles(s, func() (err error) {
 		for _, p := range to {
-			sendTo := func(uploads []*talk.Upload) error { return c.seat.SendTo(ctx, p.Who, uploads...) }
-			err = errors.Join(err, c.withStaged(ctx, s.files, sendTo))
+			err = errors.Join(err, c.sendFiles(ctx, talk.Conversation{With: p.Who}, s.files))
 		}
 		return err
 	}, func() {
@@ -101,13 +98,20 @@ func (c *Session) selectFiles(argument string) (s selection, ok bool) {
 	return s, true
 }
 
-// copyFiles runs a job that offers files, and calls sent if it succeeds.
-func (c *Session) copyFiles(s selection, job func() error, sent func()) {
-	job, sent = c.withLocationWarning(s, job, sent)
+// copyFiles runs send, which offers files, and calls sent if it succeeds.
+func (c *Session) copyFiles(s selection, send func() error, sent func()) {
 	c.markRead()
 	isLong := s.size() >= longCopy
 	if isLong {
 		c.note("Copying %s before sending %s.", usertext.Size(s.size()), s.title())
+	}
+	var located []string
+	job := func() error {
+		if err := send(); err != nil {
+			return err
+		}
+		located = locatedFiles(s.files)
+		return nil
 	}
 	done := func(err error) {
 		if err != nil {
@@ -115,6 +119,7 @@ func (c *Session) copyFiles(s selection, job func() error, sent func()) {
 			return
 		}
 		sent()
+		c.warnOfLocations(located)
 	}
 	if isLong && !c.isPiped {
 		c.inBackground(job, done)
@@ -123,9 +128,9 @@ func (c *Session) copyFiles(s selection, job func() error, sent func()) {
 	}
 }
 
-// withStaged copies files into the store, and passes them to send. It reserves the space for all of them
+// sendFiles copies files into the store, and offers them. It reserves the space for all of them
 // before it copies any.
-func (c *Session) withStaged(ctx context.Context, files []localFile, send func([]*talk.Upload) error) error {
+func (c *Session) sendFiles(ctx context.Context, to talk.Conversation, files []localFile) error {
 	var uploads []*talk.Upload
 	defer func() {
 		for _, u := range uploads {
@@ -144,5 +149,5 @@ func (c *Session) withStaged(ctx context.Context, files []localFile, send func([
 			return err
 		}
 	}
-	return send(uploads)
+	return c.seat.Send(ctx, to, uploads...)
 }

@@ -21,7 +21,7 @@ func (c *Session) with(ctx context.Context, arguments string) {
 		case err != nil:
 			return err
 		case party != nil:
-			return c.seat.WhisperParty(ctx, party, text)
+			return c.seat.Write(ctx, talk.Conversation{Party: party}, text)
 		}
 		ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 		defer cancel()
@@ -70,8 +70,7 @@ func (c *Session) noteFile(ctx context.Context, argument string) {
 	if !ok {
 		return
 	}
-	send := func(uploads []*talk.Upload) error { return c.seat.SendTo(ctx, c.seat.Self(), uploads...) }
-	c.copyFiles(s, func() error { return c.withStaged(ctx, s.files, send) }, func() {
+	c.copyFiles(s, func() error { return c.sendFiles(ctx, talk.Conversation{With: c.seat.Self()}, s.files) }, func() {
 		c.note("Added %s to your notes, which only you and your linked devices see.", s.title())
 	})
 }

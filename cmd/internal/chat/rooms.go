@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -95,10 +96,7 @@ func (c *Session) join(room string) {
 }
 
 func (c *Session) leave(room string) {
-	if room == "" {
-		room = c.room
-	}
-	room = c.ownRoom(room)
+	room = c.ownRoom(cmp.Or(room, c.room))
 	if !c.hasRoom(room) {
 		c.note("You are not in %s.", console.Cell(console.Escape(room)))
 		return

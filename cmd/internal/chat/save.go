@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
@@ -29,10 +30,8 @@ func downloadDir(inbox string) string {
 	if inbox != "" {
 		return inbox
 	}
-	if home, err := os.UserHomeDir(); err == nil {
-		if info, err := os.Stat(filepath.Join(home, "Downloads")); err == nil && info.IsDir() {
-			return filepath.Join(home, "Downloads")
-		}
+	if home, err := os.UserHomeDir(); err == nil && disk.IsDir(filepath.Join(home, "Downloads")) {
+		return filepath.Join(home, "Downloads")
 	}
 	return "."
 }
@@ -52,10 +51,7 @@ type saver struct {
 }
 
 func newSaver(core *talk.Chat, inbox string) *saver {
-	s := &saver{talk: core, dir: downloadDir(inbox), isInbox: inbox != "", active: map[string]int64{}}
-	if abs, err := filepath.Abs(s.dir); err == nil { // otherwise, notices show the relative path
-		s.dir = abs
-	}
+	s := &saver{talk: core, dir: cli.Absolute(downloadDir(inbox)), isInbox: inbox != "", active: map[string]int64{}}
 	if inbox != "" {
 		s.maxBytes = core.Limits().Inbox
 	}

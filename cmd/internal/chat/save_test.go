@@ -44,7 +44,7 @@ func offerFiles(t *testing.T, c *Session, names ...string) []talk.Message {
 		check.NoError(t, err)
 		uploads = append(uploads, u)
 	}
-	check.NoError(t, mia.Send(t.Context(), talk.FirstRoom, uploads...))
+	check.NoError(t, mia.Send(t.Context(), talk.Conversation{Room: talk.FirstRoom}, uploads...))
 	c.takeEvents()
 	return c.seat.Messages(talk.FirstRoom, len(names))
 }

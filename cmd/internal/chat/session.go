@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -106,7 +107,6 @@ func NewSession(core *talk.Chat, in *input, opt Options) *Session {
 	if opt.Open && opt.HasNoInput && !opt.JSON {
 		c.display = ui.NoticesOnly(c.display)
 	}
-	c.display = notifyingDisplay{c.display, c}
 	c.levels.Store(new(map[string]talk.NotifyLevel))
 	return c
 }
@@ -283,9 +283,7 @@ func (c *Session) loop(signaled context.Context) error {
 			return c.finish(ctx)
 		}
 	}
-	select {
-	case <-c.talk.Cloned(): // any delay would let it receive more of the clone's whispers
-	default:
+	if !clock.IsClosed(c.talk.Cloned()) { // any delay would let a clone receive more of the other's whispers
 		c.awaitLastWhispers(ctx)
 		c.warnOfOnlyCopies()
 	}

@@ -79,7 +79,7 @@ func (s *Store) Reserve(ctx context.Context, d *Download, sender Budget) (releas
 			s.downloads.release(sender)
 		}
 	}
-	d.space, err = s.admit(&reservation{
+	d.space, err = s.reserve(&reservation{
 		path: s.Path(d.partName()), size: d.File.Size, counted: true, sender: model.Address{Node: d.Sender}, isPrefetch: d.IsPrefetch,
 	})
 	if err != nil {
@@ -98,7 +98,7 @@ func (s *Store) ReserveOutside(d *Download, path string) (release func(), err er
 		return nil, err
 	}
 	d.isOutside = true
-	d.space, err = s.reserveFor(model.Address{Node: d.Sender}, path, d.File.Size, false)
+	d.space, err = s.reserve(&reservation{path: path, size: d.File.Size, sender: model.Address{Node: d.Sender}})
 	if err != nil {
 		return nil, err
 	}

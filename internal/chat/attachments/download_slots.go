@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -28,11 +29,7 @@ func (b Budget) owner() fairshare.Owner { return fairshare.Owner(append(b.Key[:]
 type downloadSlots struct {
 	mu      sync.Mutex
 	running fairshare.Ledger
-	freed   chan struct{} // closed and replaced by release
-}
-
-func newDownloadSlots() *downloadSlots {
-	return &downloadSlots{freed: make(chan struct{})}
+	freed   clock.Signal // broadcast by release
 }
 
 // acquire waits for a slot until ctx ends.
@@ -43,7 +40,7 @@ func (s *downloadSlots) acquire(ctx context.Context, sender Budget) error {
 		if isFree {
 			s.running.Add(sender.owner(), 1)
 		}
-		freed := s.freed
+		freed := s.freed.Next()
 		s.mu.Unlock()
 		if isFree {
 			return nil
@@ -60,6 +57,5 @@ func (s *downloadSlots) release(sender Budget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.running.Add(sender.owner(), -1)
-	close(s.freed)
-	s.freed = make(chan struct{})
+	s.freed.Broadcast()
 }

@@ -43,7 +43,7 @@ func (s *Store) savePreview(name string, preview []byte) error {
 	if _, err := s.ensureDir(); err != nil {
 		return err
 	}
-	space, err := s.reserve(s.Path(name+partSuffix), int64(len(preview)), true)
+	space, err := s.reserve(&reservation{path: s.Path(name + partSuffix), size: int64(len(preview)), counted: true})
 	if err != nil {
 		return err
 	}

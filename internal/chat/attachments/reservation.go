@@ -40,19 +40,9 @@ func (r *reservation) heldAgainst(sender model.Address) int64 {
 	return max(r.held.Load(), r.written.Load())
 }
 
-// reserve reserves space for a file at path, which may be partly written already. If space is short and
-// the file is for the store, it evicts cached copies. The caller must release the reservation.
-func (s *Store) reserve(path string, size int64, counted bool) (*reservation, error) {
-	return s.reserveFor(model.Address{}, path, size, counted)
-}
-
-// reserveFor is like reserve for a file whose size a sender has announced.
-func (s *Store) reserveFor(sender model.Address, path string, size int64, counted bool) (*reservation, error) {
-	return s.admit(&reservation{path: path, size: size, counted: counted, sender: sender})
-}
-
-// admit registers a new reservation, if it fits.
-func (s *Store) admit(r *reservation) (*reservation, error) {
+// reserve reserves space for a file, which may be partly written already. If space is short and the file is
+// for the store, it evicts cached copies. The caller must release the reservation.
+func (s *Store) reserve(r *reservation) (*reservation, error) {
 	r.store = s
 	if info, err := os.Stat(r.path); err == nil {
 		r.written.Store(min(info.Size(), r.size))

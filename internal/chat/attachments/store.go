@@ -36,7 +36,7 @@ type Store struct {
 	ranks     func() map[string]retention.Rank
 	eraseDue  chan struct{}
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool)
-	downloads *downloadSlots
+	downloads downloadSlots
 
 	// claims locks a name, so that only one goroutine at a time downloads or verifies that file.
 	claims goroutine.KeyedMutex
@@ -82,7 +82,6 @@ func New(cfg Config) *Store {
 		ranks:     cfg.Ranks,
 		eraseDue:  cfg.EraseDue,
 		freeSpace: cfg.FreeSpace,
-		downloads: newDownloadSlots(),
 		dir:       cfg.Dir,
 		temporary: cfg.Dir == "",
 		verified:  map[string]fs.FileInfo{},
@@ -185,20 +184,6 @@ func (s *Store) remove(name string) bool {
 	return os.Remove(s.Path(name)) == nil
 }
 
-// A semaphore limits concurrency to its capacity.
-type semaphore chan struct{}
-
-func (s semaphore) acquire(ctx context.Context) error {
-	select {
-	case s <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (s semaphore) release() { <-s }
-
 // Close discards staged files, and removes a temporary store.
 func (s *Store) Close() error {
 	s.mu.Lock()
@@ -242,7 +227,7 @@ func (s *Store) copyOut(content io.Reader, size int64, path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	space, err := s.reserve(path, size, false)
+	space, err := s.reserve(&reservation{path: path, size: size})
 	if err != nil {
 		return err
 	}

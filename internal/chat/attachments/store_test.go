@@ -136,7 +136,7 @@ func TestACommittedUploadReleasesItsSpace(t *testing.T) {
 func TestOneKeyCannotTakeAllDownloadSlots(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	slots := newDownloadSlots()
+	slots := new(downloadSlots)
 	take := func(sender Budget) (count int) {
 		for slots.acquire(ended, sender) == nil {
 			count++

@@ -51,9 +51,9 @@ type Upload struct {
 
 	modified atomic.Int64
 
-	writing semaphore // guards the following fields, and the file
-	sum     hash.Hash
-	size    int64 // differs from the reservation after Edit
+	// The store's claim on id guards the following fields, and the file.
+	sum  hash.Hash
+	size int64 // differs from the reservation after Edit
 }
 
 // CheckUpload returns an error if no limit could allow a file with this path and size.
@@ -77,8 +77,8 @@ func (s *Store) Stage(guest, path string, size int64, counted bool) (*Upload, er
 		return nil, err
 	}
 	sender := model.Address{Guest: guest}
-	u := &Upload{guest: guest, id: rand.Text(), name: cleanPath(path), size: size, sum: sha256.New(), writing: make(semaphore, 1)}
-	u.space, err = s.reserveFor(sender, filepath.Join(dir, u.id+uploadSuffix), size, counted)
+	u := &Upload{guest: guest, id: rand.Text(), name: cleanPath(path), size: size, sum: sha256.New()}
+	u.space, err = s.reserve(&reservation{path: filepath.Join(dir, u.id+uploadSuffix), size: size, counted: counted, sender: sender})
 	if err != nil {
 		return nil, err
 	}
@@ -194,10 +194,11 @@ func (u *Upload) isStaged() bool {
 // kept. The error is ErrOffset if offset is not the current one, and matches ErrTooLarge if r is longer than
 // the rest of the file. Append waits for a concurrent call to return.
 func (u *Upload) Append(ctx context.Context, offset int64, r io.Reader) (int64, error) {
-	if err := u.writing.acquire(ctx); err != nil {
+	release, err := u.space.store.claims.Lock(ctx, u.id)
+	if err != nil {
 		return u.Offset(), err
 	}
-	defer u.writing.release()
+	defer release()
 	switch {
 	case !u.isStaged():
 		return u.Offset(), ErrUploadGone
@@ -235,10 +236,11 @@ func (r uploadReader) Read(b []byte) (int, error) {
 // Edit lets change modify a complete upload in place, and hashes it again if it has changed. The file
 // must not grow. If Edit fails after it has called change, the upload is discarded.
 func (u *Upload) Edit(ctx context.Context, change func(*os.File) (changed bool, err error)) error {
-	if err := u.writing.acquire(ctx); err != nil {
+	release, err := u.space.store.claims.Lock(ctx, u.id)
+	if err != nil {
 		return err
 	}
-	defer u.writing.release()
+	defer release()
 	if err := u.CheckComplete(); err != nil {
 		return err
 	}
@@ -273,10 +275,11 @@ func (u *Upload) CheckComplete() error {
 
 // Commit moves a complete upload into the store. It first calls use with the digest.
 func (u *Upload) Commit(ctx context.Context, use func(sum string)) (model.File, error) {
-	if err := u.writing.acquire(ctx); err != nil {
+	release, err := u.space.store.claims.Lock(ctx, u.id)
+	if err != nil {
 		return model.File{}, err
 	}
-	defer u.writing.release()
+	defer release()
 	if err := u.CheckComplete(); err != nil {
 		return model.File{}, err
 	}

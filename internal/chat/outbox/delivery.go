@@ -42,9 +42,8 @@ func (d *Delivery) AwaitLetter() ([]byte, error) {
 		return nil, letters.ErrUnknown
 	}
 	answer, err := box.Answer(d.ctx, key)
-	var refusal *service.Failure
 	switch cause := context.Cause(d.ctx); {
-	case err == nil, errors.Is(err, letters.ErrExpired), errors.As(err, &refusal):
+	case err == nil, errors.Is(err, letters.ErrExpired), errors.As(err, new(*service.Failure)):
 		return answer, err
 	case errors.Is(cause, ErrGone), errors.Is(cause, ErrWithdrawn):
 		if errors.Is(box.Cancel(d.parent, key), letters.ErrSettled) {

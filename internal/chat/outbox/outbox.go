@@ -11,6 +11,7 @@ import (
 	"iter"
 	"maps"
 
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/chat/history"
 	"github.com/zyremesh/go-zyre/internal/chat/model"
 	"github.com/zyremesh/go-zyre/letters"
@@ -39,12 +40,12 @@ type Outbox struct {
 
 	waiting  map[*history.Entry]context.CancelCauseFunc
 	lastCall map[lane]chan struct{} // closed when the latest delivery in that lane has ended; keeps calls in order
-	settled  chan struct{}          // closed and replaced whenever a whisper is settled
+	settled  clock.Signal           // broadcast whenever a whisper is settled
 }
 
 // New returns an empty outbox without a letter box.
 func New() *Outbox {
-	return &Outbox{waiting: map[*history.Entry]context.CancelCauseFunc{}, lastCall: map[lane]chan struct{}{}, settled: make(chan struct{})}
+	return &Outbox{waiting: map[*history.Entry]context.CancelCauseFunc{}, lastCall: map[lane]chan struct{}{}}
 }
 
 // CheckLimits returns an error unless a seat may queue count more whispers for a person.
@@ -110,9 +111,8 @@ func (o *Outbox) CancelFor(id zyre.ID) {
 // Settle removes an entry whose outcome is known.
 func (o *Outbox) Settle(e *history.Entry) {
 	delete(o.waiting, e)
-	close(o.settled)
-	o.settled = make(chan struct{})
+	o.settled.Broadcast()
 }
 
 // Settled returns a channel that the next Settle closes.
-func (o *Outbox) Settled() <-chan struct{} { return o.settled }
+func (o *Outbox) Settled() <-chan struct{} { return o.settled.Next() }

@@ -94,12 +94,12 @@ func TestADismissedGuestFailsNobodysMessages(t *testing.T) {
 		ann.current().Dismiss(mia.guest)
 		for _, d := range []*desk{ann, bob} {
 			party := d.seat().Parties()[0]
-			d.must(d.seat().WhisperParty(t.Context(), party, "text"))
+			d.must(d.seat().Write(t.Context(), Conversation{Party: party}, "text"))
 			a, err := d.current().StageLocal("a", 0)
 			d.must(err)
 			b, err := d.current().StageLocal("b", 0)
 			d.must(err)
-			d.must(d.seat().SendToParty(t.Context(), party, a, b))
+			d.must(d.seat().Send(t.Context(), Conversation{Party: party}, a, b))
 			time.Sleep(time.Minute)
 			for _, m := range d.seat().Messages(Whispers, -1) {
 				if m.Own {

@@ -73,5 +73,5 @@ func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content *stri
 	if _, err := u.Append(ctx, 0, content); err != nil {
 		return err
 	}
-	return s.SendTo(ctx, to, u)
+	return s.Send(ctx, Conversation{With: to}, u)
 }

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,33 +54,23 @@ func (s *Seat) BatchIDs(m Message) (ids []string) {
 	return ids
 }
 
-// Send offers complete uploads to a room, as a batch if there are several. If the room or one of the uploads
-// is invalid, they all remain staged.
-func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error {
-	s.chat.mu.Lock()
-	err := s.chat.checkJoined(room)
-	s.chat.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	return s.sendBatch(ctx, uploads, func(r record) error {
-		r.Room = room
-		return errorOf(s.say(ctx, r))
-	})
+// Send offers complete uploads to a conversation, as a batch if there are several. If the conversation or one of
+// the uploads is invalid, they all remain staged. A whisper is Offered until the receiver's chat has the file.
+func (s *Seat) Send(ctx context.Context, v Conversation, uploads ...*Upload) error {
+	return s.sendBatch(ctx, v, uploads, func(r record) error { return errorOf(s.sendTo(ctx, v, r)) })
 }
 
-// SendTo is like Send, but whispers the offer to one person. Each whisper is Offered until their chat has
-// the file.
-func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
-	if err := s.checkFileReceiver(to, len(uploads)); err != nil {
-		return err
+// checkReceivers returns an error unless the seat may send count files to a conversation.
+func (s *Seat) checkReceivers(v Conversation, count int) error {
+	if v.Room != Whispers {
+		s.chat.mu.Lock()
+		defer s.chat.mu.Unlock()
+		return s.chat.checkJoined(v.Room)
 	}
-	return s.sendBatch(ctx, uploads, func(r record) error { return errorOf(s.whisper(ctx, to, r)) })
-}
-
-// checkFileReceiver returns an error unless the seat may whisper count files to a person.
-func (s *Seat) checkFileReceiver(to Who, count int) error {
-	p, err := s.receiver(to)
+	if v.Party != nil {
+		return s.checkParty(v.Party, count)
+	}
+	p, err := s.receiver(v.With)
 	if err != nil {
 		return err
 	}
@@ -92,8 +83,8 @@ func (s *Seat) checkFileReceiver(to Who, count int) error {
 	return s.chat.checkOutbox(s.address(), p.Who, count)
 }
 
-func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(record) error) error {
-	if err := s.checkBatch(uploads); err != nil {
+func (s *Seat) sendBatch(ctx context.Context, v Conversation, uploads []*Upload, send func(record) error) error {
+	if err := cmp.Or(s.checkReceivers(v, len(uploads)), s.checkBatch(uploads)); err != nil {
 		return err
 	}
 	files := make([]File, len(uploads))
@@ -157,5 +148,5 @@ func (s *Seat) Attach(ctx context.Context, room, name string, content *strings.R
 	if _, err := u.Append(ctx, 0, content); err != nil {
 		return err
 	}
-	return s.Send(ctx, room, u)
+	return s.Send(ctx, Conversation{Room: room}, u)
 }

@@ -9,7 +9,7 @@ import (
 func TestBatchesAreDistinguished(t *testing.T) {
 	f := newFixture(t)
 	for range 2 { // in the same millisecond
-		f.must(f.host.Send(t.Context(), FirstRoom, f.staged(f.host, "dir/a", "a"), f.staged(f.host, "dir/b", "b")))
+		f.must(f.host.Send(t.Context(), Conversation{Room: FirstRoom}, f.staged(f.host, "dir/a", "a"), f.staged(f.host, "dir/b", "b")))
 	}
 	m := f.want(FirstRoom, "", "", "", "")
 	for i := range m {

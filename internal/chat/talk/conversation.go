@@ -89,7 +89,15 @@ func (s *Seat) After(v Conversation, order int64) []Message {
 	return s.newestBetween(scopeOf(v.ID()), min(order, model.MaxOrder)+1, model.MaxOrder+1, -1)
 }
 
-// Post is like Say, Whisper or WhisperParty, but also saves the message and returns it. If it returns both a
+// Write sends a message to a conversation, like Say or Whisper.
+func (s *Seat) Write(ctx context.Context, v Conversation, text string) error {
+	if err := checkText(text); err != nil {
+		return err
+	}
+	return errorOf(s.sendTo(ctx, v, record{Text: text}))
+}
+
+// Post is like Write, but also saves the message and returns it. If it returns both a
 // message and an error, the message is in the conversation, but is not saved or has missed a peer.
 func (s *Seat) Post(ctx context.Context, v Conversation, text string) (Message, error) {
 	if err := checkText(text); err != nil {
@@ -100,12 +108,7 @@ func (s *Seat) Post(ctx context.Context, v Conversation, text string) (Message, 
 
 // PostFile is like Post for a complete upload.
 func (s *Seat) PostFile(ctx context.Context, v Conversation, u *Upload) (m Message, err error) {
-	if v.With.Address != (Address{}) {
-		if err := s.checkFileReceiver(v.With, 1); err != nil {
-			return Message{}, err
-		}
-	}
-	err = s.sendBatch(ctx, []*Upload{u}, func(r record) (err error) {
+	err = s.sendBatch(ctx, v, []*Upload{u}, func(r record) (err error) {
 		m, err = s.post(ctx, v, r)
 		return err
 	})

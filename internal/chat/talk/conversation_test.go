@@ -44,7 +44,7 @@ func TestEachConversationHasTheWhispersThatItsSeatSees(t *testing.T) {
 		case 0:
 			f.whisperFromBob(model.Encode(f.whisperRecord(text)))
 		case 1:
-			f.must(s.WhisperParty(t.Context(), check.Must(s.NewParty([]Who{bob, seats[(from+1)%len(seats)].Self()})), text))
+			f.must(s.Write(t.Context(), Conversation{Party: check.Must(s.NewParty([]Who{bob, seats[(from+1)%len(seats)].Self()}))}, text))
 		case 2:
 			if len(own) > 0 {
 				f.must(s.Delete(t.Context(), own[random.IntN(len(own))].ID))

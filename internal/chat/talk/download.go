@@ -198,11 +198,10 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 	failure := senderOffline(d.message)
 	for _, id := range c.sources(d.message) {
 		err := c.downloadFrom(ctx, id, d)
-		var diskErr *os.PathError
 		switch {
 		case err == nil:
 			return nil
-		case errors.As(err, &diskErr), errors.Is(err, ErrNoSpace):
+		case errors.As(err, new(*os.PathError)), errors.Is(err, ErrNoSpace):
 			_ = d.Discard() // frees the disk; err is what the user needs to know
 			return err
 		case ctx.Err() != nil:
@@ -235,6 +234,5 @@ func (c *Chat) requestFile(ctx context.Context, to zyre.ID, request fileRequest)
 
 // isRefusal reports whether a peer has answered a call with a definite error, so that a retry is useless.
 func isRefusal(err error) bool {
-	var failure *service.Failure
-	return errors.As(err, &failure) && !errors.Is(err, service.ErrInDoubt)
+	return errors.As(err, new(*service.Failure)) && !errors.Is(err, service.ErrInDoubt)
 }

@@ -83,12 +83,12 @@ type Watcher struct {
 
 	mu     sync.Mutex
 	events []Event
-	bytes  int           // see maxQueuedBytes
-	taken  chan struct{} // closed and replaced by Take
+	bytes  int          // see maxQueuedBytes
+	taken  clock.Signal // broadcast by Take
 }
 
 func newWatcher(lossy bool) *Watcher {
-	return &Watcher{ready: newSignal(), lossy: lossy, taken: make(chan struct{})}
+	return &Watcher{ready: newSignal(), lossy: lossy}
 }
 
 // Ready returns a channel that has a value when Take may have events.
@@ -101,8 +101,7 @@ func (w *Watcher) Take() []Event {
 	events := w.events
 	w.events = nil
 	w.bytes = 0
-	close(w.taken)
-	w.taken = make(chan struct{})
+	w.taken.Broadcast()
 	return events
 }
 
@@ -142,7 +141,7 @@ func (w *Watcher) awaitCapacity(ctx context.Context) bool {
 	for ctx.Err() == nil {
 		w.mu.Lock()
 		hasCapacity := !w.isFull()
-		taken := w.taken
+		taken := w.taken.Next()
 		w.mu.Unlock()
 		if hasCapacity {
 			return true

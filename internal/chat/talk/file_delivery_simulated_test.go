@@ -26,7 +26,7 @@ func (d *desk) stageFiles(contents ...string) (uploads []*Upload) {
 
 func (d *desk) whisperFiles(to *desk, contents ...string) Message {
 	d.t.Helper()
-	d.must(d.seat().SendTo(d.t.Context(), to.seat().Self(), d.stageFiles(contents...)...))
+	d.must(d.seat().Send(d.t.Context(), Conversation{With: to.seat().Self()}, d.stageFiles(contents...)...))
 	return d.latestWhisper()
 }
 
@@ -122,7 +122,7 @@ func TestOnlyParticipantsGetAPrivateFile(t *testing.T) {
 		dave := addDesk(t, lan, "dave")
 		party, err := ann.seat().NewParty([]Who{bob.seat().Self(), carol.seat().Self()})
 		ann.must(err)
-		ann.must(ann.seat().SendToParty(t.Context(), party, ann.stageFiles("plan")...))
+		ann.must(ann.seat().Send(t.Context(), Conversation{Party: party}, ann.stageFiles("plan")...))
 		m := ann.latestWhisper()
 		check.Equal(t, "while one lacks it", m.State, Offered)
 		dave.wantRefused(ann, m.File)

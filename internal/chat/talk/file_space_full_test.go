@@ -31,7 +31,7 @@ func TestAGuestsFilesSurviveAFullStore(t *testing.T) {
 		f.must(f.host.Attach(t.Context(), FirstRoom, "old", strings.NewReader(fmt.Sprint("a", i))))
 	}
 	mia := f.admit(miaID, "Mia")
-	f.must(mia.Send(t.Context(), FirstRoom, f.staged(mia, "m", "m"), f.staged(mia, "n", "n")))
+	f.must(mia.Send(t.Context(), Conversation{Room: FirstRoom}, f.staged(mia, "m", "m"), f.staged(mia, "n", "n")))
 	for _, m := range f.host.Messages(FirstRoom, -1)[5:] {
 		check.Equal(t, m.File.Name+" is stored", f.files.Exists(m.File.SHA256), true)
 	}
@@ -68,9 +68,9 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		ann.must(err)
 		b, err := c.StageLocal("b", 0)
 		ann.must(err)
-		check.Equal(t, "error", fmt.Sprint(ann.seat().SendTo(t.Context(), to[0].Who, a, b)),
+		check.Equal(t, "error", fmt.Sprint(ann.seat().Send(t.Context(), Conversation{With: to[0].Who}, a, b)),
 			"999 of your whispers to bob are undelivered, and the limit is 1000: wait until some have arrived, or cancel them")
 		check.Equal(t, "both are staged", isStaged(a) && isStaged(b), true)
-		ann.must(ann.seat().SendTo(t.Context(), to[0].Who, a))
+		ann.must(ann.seat().Send(t.Context(), Conversation{With: to[0].Who}, a))
 	})
 }

@@ -462,7 +462,7 @@ func TestPrivateConversationsAreKept(t *testing.T) {
 	_, stop := tom.Watch()
 	party, err := f.host.NewParty([]Who{mia.Self(), tom.Self()})
 	f.must(err)
-	f.must(f.host.WhisperParty(t.Context(), party, "plan"))
+	f.must(f.host.Write(t.Context(), Conversation{Party: party}, "plan"))
 	f.must(tom.Whisper(t.Context(), tom.Self(), "Tom's note"))
 	f.passMonth()
 	check.Equal(t, "conversations", len(f.host.Parties()), 1)

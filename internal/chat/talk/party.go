@@ -167,22 +167,6 @@ func (s *Seat) Party(id string) (*Party, error) {
 	return nil, errors.New("there is no such private conversation")
 }
 
-// WhisperParty is like Whisper for a private conversation.
-func (s *Seat) WhisperParty(ctx context.Context, party *Party, text string) error {
-	if err := cmp.Or(checkText(text), s.checkParty(party, 1)); err != nil {
-		return err
-	}
-	return errorOf(s.whisperParty(ctx, party.all, record{Text: text}))
-}
-
-// SendToParty is like SendTo for a private conversation.
-func (s *Seat) SendToParty(ctx context.Context, party *Party, uploads ...*Upload) error {
-	if err := s.checkParty(party, len(uploads)); err != nil {
-		return err
-	}
-	return s.sendBatch(ctx, uploads, func(r record) error { return errorOf(s.whisperParty(ctx, party.all, r)) })
-}
-
 // checkParty returns an error unless the seat may send count messages to a private conversation.
 func (s *Seat) checkParty(party *Party, count int) error {
 	if _, isListed := model.FindParticipant(party.all, s.address()); !isListed {

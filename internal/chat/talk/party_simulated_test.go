@@ -21,7 +21,7 @@ func (d *desk) whisperParty(text string, names ...string) *Party {
 	}
 	party, err := d.seat().NewParty(to)
 	d.must(err)
-	d.must(d.seat().WhisperParty(d.t.Context(), party, text))
+	d.must(d.seat().Write(d.t.Context(), Conversation{Party: party}, text))
 	time.Sleep(time.Second)
 	return party
 }
@@ -51,9 +51,9 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 		bob.seat().MarkRead(Whispers, isIn(Conversation{Party: party}))
 		check.Equal(t, "unread", bob.current().Host().Unread(Whispers), 0)
 		check.Equal(t, "outsiders' parties", len(outsider.Parties())+len(eve.seat().Parties()), 0)
-		check.Equal(t, "refused", outsider.WhisperParty(t.Context(), party, "hi") != nil, true)
+		check.Equal(t, "refused", outsider.Write(t.Context(), Conversation{Party: party}, "hi") != nil, true)
 
-		ann.must(seats[3].WhisperParty(t.Context(), seats[3].Parties()[0], "reply"))
+		ann.must(seats[3].Write(t.Context(), Conversation{Party: seats[3].Parties()[0]}, "reply"))
 		ann.delete("secret")
 		for _, s := range seats {
 			wantTexts(t, s, Whispers, "reply")
@@ -61,7 +61,7 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 		check.Equal(t, "files", ann.filesWith("secret")+bob.filesWith("secret"), "")
 
 		ann.current().Dismiss(seats[2].guest)
-		ann.must(ann.seat().WhisperParty(t.Context(), party, "later"))
+		ann.must(ann.seat().Write(t.Context(), Conversation{Party: party}, "later"))
 		time.Sleep(time.Second)
 		bob.want(Whispers, "reply", "later")
 		check.Equal(t, "reason", ann.want(Whispers, "reply", "later")[1].Reason, "Mia has left")
@@ -81,7 +81,7 @@ func TestAReplyWaitsForTheKeyOfAStranger(t *testing.T) {
 		ann.whisperParty("hello", "bob", "carol")
 		party := bob.want(Whispers, "hello")[0].Party
 		check.Equal(t, "others", fmt.Sprint(party.Others), "[✓ann ~carol]")
-		bob.must(bob.seat().WhisperParty(t.Context(), party, "reply"))
+		bob.must(bob.seat().Write(t.Context(), Conversation{Party: party}, "reply"))
 		eve := addDesk(t, lan, "eve", func(d *desk) {
 			d.cfg = members.Config("eve")
 			d.cfg.ID = carol.current().node.ID()

@@ -225,9 +225,7 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 // currentProfile returns the profile as JSON. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
 	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
-	if c.state != nil {
-		p.InheritedRooms = c.state.inheritedRooms
-	}
+	p.InheritedRooms = c.state.inheritedRooms
 	p.DeletedLetters = c.outbox.Unerased()
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name

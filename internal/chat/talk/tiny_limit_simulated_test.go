@@ -23,7 +23,7 @@ func TestAChatWithATinyLimitAffectsOnlyItself(t *testing.T) {
 		ann.must(err)
 		second, err := ann.seat().Stage("second", 0)
 		ann.must(err)
-		ann.must(ann.seat().Send(t.Context(), FirstRoom, first, second))
+		ann.must(ann.seat().Send(t.Context(), Conversation{Room: FirstRoom}, first, second))
 		ann.whisper("tiny", "psst")
 		ann.whisper("bob", "psst")
 		check.Equal(t, "messages at bob", len(bob.seat().Messages(FirstRoom, -1)), 3)

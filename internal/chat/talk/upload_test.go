@@ -94,25 +94,25 @@ func TestUploadResumesAtItsOffset(t *testing.T) {
 		}
 	}
 	complete := f.staged(mia, "b", "b")
-	check.Equal(t, "incomplete", mia.Send(t.Context(), FirstRoom, complete, u) != nil, true)
+	check.Equal(t, "incomplete", mia.Send(t.Context(), Conversation{Room: FirstRoom}, complete, u) != nil, true)
 	_, err = u.Append(t.Context(), 5, strings.NewReader("f"))
 	f.must(err)
-	check.Equal(t, "by another seat", f.host.Send(t.Context(), FirstRoom, u) != nil, true)
-	check.Equal(t, "to another room", mia.Send(t.Context(), "TEA", u) != nil, true)
-	check.Equal(t, "twice in a batch", mia.Send(t.Context(), FirstRoom, u, u) != nil, true)
-	check.Equal(t, "nothing", mia.Send(t.Context(), FirstRoom) != nil, true)
+	check.Equal(t, "by another seat", f.host.Send(t.Context(), Conversation{Room: FirstRoom}, u) != nil, true)
+	check.Equal(t, "to another room", mia.Send(t.Context(), Conversation{Room: "TEA"}, u) != nil, true)
+	check.Equal(t, "twice in a batch", mia.Send(t.Context(), Conversation{Room: FirstRoom}, u, u) != nil, true)
+	check.Equal(t, "nothing", mia.Send(t.Context(), Conversation{Room: FirstRoom}) != nil, true)
 	check.Equal(t, "still staged", isStaged(u) && isStaged(complete), true)
 	_, isVisible := f.host.Upload(u.ID())
 	check.Equal(t, "visible to another seat", isVisible, false)
 
 	complete.Discard()
-	f.must(mia.Send(t.Context(), FirstRoom, u))
+	f.must(mia.Send(t.Context(), Conversation{Room: FirstRoom}, u))
 	m := f.want(FirstRoom, "")[0]
 	check.Equal(t, "name", m.File.Name, "dir/a.txt")
 	check.Equal(t, "batch", m.Batch, Batch{})
 	check.Equal(t, "digest", m.File.Matches(t.Context(), strings.NewReader("abcdef")), true)
 	check.Equal(t, "files", strings.Join(f.storedNames(), " "), m.File.SHA256)
-	check.Equal(t, "sent again", mia.Send(t.Context(), FirstRoom, u), attachments.ErrUploadGone)
+	check.Equal(t, "sent again", mia.Send(t.Context(), Conversation{Room: FirstRoom}, u), attachments.ErrUploadGone)
 	_, err = u.Append(t.Context(), 6, strings.NewReader(""))
 	check.Equal(t, "append after sending", err, attachments.ErrUploadGone)
 }
@@ -121,7 +121,7 @@ func TestEditHashesAgain(t *testing.T) {
 	f := newFixture(t)
 	u := f.staged(f.host, "a", "secret")
 	f.must(u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(3) }))
-	f.must(f.host.Send(t.Context(), FirstRoom, u))
+	f.must(f.host.Send(t.Context(), Conversation{Room: FirstRoom}, u))
 	check.Equal(t, "digest", f.want(FirstRoom, "")[0].File.Matches(t.Context(), strings.NewReader("sec")), true)
 
 	u = f.staged(f.host, "b", "secret")

@@ -41,10 +41,7 @@ func (c *Chat) envelopeOf(e *entry) []byte {
 // Whisper sends a private message to the person with to's Address, and Member or else key. It does not wait for
 // delivery: events report the State of the whisper. A whisper to Self is a note, which never leaves this chat.
 func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
-	if err := checkText(text); err != nil {
-		return err
-	}
-	return errorOf(s.whisper(ctx, to, record{Text: text}))
+	return s.Write(ctx, Conversation{With: to}, text)
 }
 
 // WhisperRaw is like Whisper for piped input. Text that is too long for a message, or is not UTF-8, is

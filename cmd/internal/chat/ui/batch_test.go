@@ -17,7 +17,7 @@ func (w *testWindow) sendBatch(count int) []talk.Message {
 		check.NoError(w.t, err)
 		uploads = append(uploads, u)
 	}
-	check.NoError(w.t, w.mia.Send(w.t.Context(), "CHAT", uploads...))
+	check.NoError(w.t, w.mia.Send(w.t.Context(), talk.Conversation{Room: "CHAT"}, uploads...))
 	return w.talk.Host().Messages("CHAT", count)
 }
 

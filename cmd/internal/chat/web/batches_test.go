@@ -26,7 +26,7 @@ func sendBatch(t *testing.T, seat *talk.Seat, names ...string) {
 		check.Must(u.Append(t.Context(), 0, strings.NewReader(name)))
 		uploads = append(uploads, u)
 	}
-	check.NoError(t, seat.Send(t.Context(), "office", uploads...))
+	check.NoError(t, seat.Send(t.Context(), talk.Conversation{Room: "office"}, uploads...))
 }
 
 func lastBatch(s *Server) string { return "/api/batches/" + s.chat.Host().Messages("office", 1)[0].ID }

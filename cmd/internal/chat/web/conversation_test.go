@@ -106,7 +106,7 @@ func startArchivist(t testing.TB, dir string, count int) (chat *talk.Chat, perso
 	for written := 0; written < count; {
 		for end := min(count, written+perRound); written < end; written += 2 {
 			check.NoError(t, mia.Whisper(t.Context(), ann.Self(), "an older whisper"))
-			check.NoError(t, ann.WhisperParty(t.Context(), three, "an older message for two"))
+			check.NoError(t, ann.Write(t.Context(), talk.Conversation{Party: three}, "an older message for two"))
 		}
 		for range 5 { // the time of a room advances by at most a week for each message
 			elapsed.Add(int64(7 * 24 * time.Hour))
@@ -115,7 +115,7 @@ func startArchivist(t testing.TB, dir string, count int) (chat *talk.Chat, perso
 		check.NoError(t, chat.SetKeep(talk.Forever)) // archives them now
 	}
 	check.Equal(t, "archived", len(chat.Archived(talk.Whispers)), count)
-	check.NoError(t, ann.WhisperParty(t.Context(), three, "a recent message for two"))
+	check.NoError(t, ann.Write(t.Context(), talk.Conversation{Party: three}, "a recent message for two"))
 	check.NoError(t, mia.Whisper(t.Context(), ann.Self(), "a recent whisper"))
 	return chat, conversationWith(mia.Self()), inParty(three)
 }

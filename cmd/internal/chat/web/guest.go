@@ -171,40 +171,33 @@ func (g *guest) say(ctx context.Context, to conversation, text string) error {
 	if !g.messages.Allow() {
 		return retryLater("you are sending too fast, so this message is delayed")
 	}
-	if room, ok := to.room(); ok {
-		return g.seat.Say(ctx, room, text)
-	}
-	if id, ok := to.party(); ok {
-		party, err := g.findParty(id)
-		if err != nil {
-			return err
-		}
-		return g.seat.WhisperParty(ctx, party, text)
-	}
-	who, err := to.partner(g.seat)
+	v, err := g.resolve(to)
 	if err != nil {
 		return err
 	}
-	return g.seat.Whisper(ctx, who, text)
+	return g.seat.Write(ctx, v, text)
 }
 
 // send sends complete uploads to a conversation.
 func (g *guest) send(ctx context.Context, to conversation, uploads ...*talk.Upload) error {
-	if room, ok := to.room(); ok {
-		return g.seat.Send(ctx, room, uploads...)
-	}
-	if id, ok := to.party(); ok {
-		party, err := g.findParty(id)
-		if err != nil {
-			return err
-		}
-		return g.seat.SendToParty(ctx, party, uploads...)
-	}
-	who, err := to.partner(g.seat)
+	v, err := g.resolve(to)
 	if err != nil {
 		return err
 	}
-	return g.seat.SendTo(ctx, who, uploads...)
+	return g.seat.Send(ctx, v, uploads...)
+}
+
+// resolve finds the room or the people that the page has named.
+func (g *guest) resolve(c conversation) (talk.Conversation, error) {
+	if room, ok := c.room(); ok {
+		return talk.Conversation{Room: room}, nil
+	}
+	if id, ok := c.party(); ok {
+		party, err := g.findParty(id)
+		return talk.Conversation{Party: party}, err
+	}
+	who, err := c.partner(g.seat)
+	return talk.Conversation{With: who}, err
 }
 
 // deleteRow deletes a message together with the rest of its batch.

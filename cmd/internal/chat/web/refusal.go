@@ -33,15 +33,13 @@ var (
 // their details.
 func (s *Server) explain(err error) refusal {
 	var known refusal
-	var pathErr *fs.PathError
-	var linkErr *os.LinkError
 	status := http.StatusUnprocessableEntity
 	switch {
 	case errors.As(err, &known):
 		status = known.status
 	case s.ctx.Err() != nil:
 		return retryLater("The chat has ended.")
-	case errors.As(err, &pathErr), errors.As(err, &linkErr):
+	case errors.As(err, new(*fs.PathError)), errors.As(err, new(*os.LinkError)):
 		s.notice("Cannot store a guest's file or message: %v.", err)
 		return refusal{http.StatusInsufficientStorage, "The host's computer cannot store this. Its disk may be full."}
 	case errors.Is(err, talk.ErrDismissed):

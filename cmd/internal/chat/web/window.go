@@ -50,7 +50,7 @@ type Controls interface {
 	// EncryptionLock explains why the window cannot set a passphrase, or returns "" if it can.
 	EncryptionLock() string
 	// Passphrases returns the passphrases that were set in the window. current is "" in an unencrypted chat.
-	Passphrases() (current string, earlier []string, err error)
+	Passphrases() (current string, earlier []string)
 	// LastUse returns when the host last chatted with one of those, or the zero time. It takes about 50 ms.
 	LastUse(passphrase string) time.Time
 	// SetPassphrase saves a passphrase and makes the chat restart with it, without waiting for that.

@@ -33,7 +33,7 @@ type passphraseView struct {
 
 // showPassphrases returns the passphrases only on request, so that they are not part of every presence.
 func (w *Window) showPassphrases(_ request, reply *frame) error {
-	current, earlier, err := w.controls.Passphrases()
+	current, earlier := w.controls.Passphrases()
 	reply.Passphrase = current
 	for i, text := range earlier {
 		v := passphraseView{Text: text}
@@ -42,7 +42,7 @@ func (w *Window) showPassphrases(_ request, reply *frame) error {
 		}
 		reply.Earlier = append(reply.Earlier, v)
 	}
-	return forHost(err)
+	return nil
 }
 
 func (w *Window) createPassphrase(request, *frame) error {
@@ -52,10 +52,8 @@ func (w *Window) createPassphrase(request, *frame) error {
 // enterPassphrase switches to a passphrase, unless it has a warning that the host has not confirmed.
 func (w *Window) enterPassphrase(r request, reply *frame) error {
 	passphrase := textfile.Passphrase(r.Text)
-	_, earlier, err := w.controls.Passphrases()
+	_, earlier := w.controls.Passphrases()
 	switch {
-	case err != nil:
-		return forHost(err)
 	case !r.Confirmed && slices.Contains(earlier, passphrase):
 		reply.Warning = reuseWarning
 	case passphrase == "":

@@ -42,9 +42,9 @@ func (c *fakeControls) OnlyCopies() (int, error) { return 0, nil }
 
 func (c *fakeControls) EncryptionLock() string { return "" }
 
-func (c *fakeControls) Passphrases() (current string, earlier []string, err error) {
+func (c *fakeControls) Passphrases() (current string, earlier []string) {
 	current, _ = c.passphrase.Load().(string)
-	return current, nil, nil
+	return current, nil
 }
 
 func (c *fakeControls) LastUse(string) time.Time { return time.Time{} }

@@ -69,9 +69,7 @@ func (s *session) publish(m *calls.Message, maxPayload int) error {
 	s.unpinged += len(m.Data) + headerEstimate
 	if s.unpinged >= pingBytes {
 		s.unpinged = 0
-		ended, end := context.WithCancel(context.Background())
-		end()
-		_ = s.ping(ended) // This sends a PING without waiting for its answer.
+		_ = s.ping(clock.Canceled(context.Background())) // This sends a PING without waiting for its answer.
 	}
 	return nil
 }
@@ -153,7 +151,7 @@ func (b *Bridge) readServer() {
 // received passes a message to the engine. The caller must hold mu.
 func (b *Bridge) received(now mono.Time, m *nats.Msg) {
 	if m.Subject == "" {
-		b.engine.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
+		b.engine.Shouts.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
 		b.confirmed = binary.BigEndian.Uint64(m.Data[8:])
 		return
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/mono"
@@ -102,12 +103,7 @@ func (e *Engine) catchingUp(now mono.Time) bool {
 	if e.serverTime(now) >= e.runs.catchUpUntil.Add(gapTimeout) {
 		return false
 	}
-	for _, r := range e.runs.gaps() {
-		if r.site == e.cfg.Site {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(e.runs.gaps(), func(r *run) bool { return r.site == e.cfg.Site })
 }
 
 // awaitsOthers reports whether this bridge has to hear from other bridges of its site before it becomes active.

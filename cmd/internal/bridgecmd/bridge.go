@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -100,7 +101,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 			<-cmd.Context().Done()
 			return nil
 		}
-		c.cfg.Options = append(c.cfg.Options, h.InProcess())
+		c.cfg.Options = append(c.cfg.Options, nats.InProcessServer(h.server))
 	} else {
 		defer surviveHangups(cmd)()
 	}
@@ -178,15 +179,10 @@ const watchTime = 100 * time.Millisecond
 func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) {
 	say(out, site, "STANDBY")
 	acting := false
-	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
-		select {
-		case <-ctx.Done():
-			t.Stop()
-		case <-t.C:
-			if now := br.Acting(); now != acting {
-				acting = now
-				say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
-			}
+	for clock.Sleep(ctx, watchTime) == nil {
+		if now := br.Acting(); now != acting {
+			acting = now
+			say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
 		}
 	}
 }

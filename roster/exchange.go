@@ -52,7 +52,7 @@ type exchanger struct {
 	connected []curve.Key        // keys that have connected since the last confirmConnected
 	received  []receivedRoster   // at most one for each request
 	outboxes  map[zyre.ID]*outbox
-	changed   chan struct{} // closed and replaced after each input
+	changed   clock.Signal // broadcast after each input
 	warnings  loglimit.Limiter[string]
 }
 
@@ -80,7 +80,6 @@ func (x *exchanger) Attach(node *zyre.Node, guard *access.Guard) (func(stop <-ch
 	x.current = x.newest
 	x.engine = exchange.New(0, versionOf(x.current), len(x.current.Text))
 	x.outboxes = map[zyre.ID]*outbox{}
-	x.changed = make(chan struct{})
 	guard.BeginSettling(exchange.FirstPeerLimits)
 	if len(x.current.Members) == 1 {
 		guard.Settle() // no other member can connect
@@ -164,8 +163,7 @@ func (x *exchanger) perform(fx exchange.Effects) {
 	if fx.Settled {
 		x.guard.Settle()
 	}
-	close(x.changed)
-	x.changed = make(chan struct{})
+	x.changed.Broadcast()
 	clock.Wake(x.wake)
 }
 

@@ -37,22 +37,14 @@ func (*fetch) Presented(curve.Key)    {}
 
 // Admit accepts the server's roster on the same terms as one that a stranger presents.
 func (f *fetch) Admit(server curve.Key, _, remote netip.Addr, size int) func([]byte, error) {
-	done := func(text []byte, err error) {
-		if err == nil {
-			err = f.x.takePresented(text, server)
-		}
-		if err != nil {
-			f.x.logRefusal(server, remote, err)
-		}
-	}
 	if size > maxPresentedSize {
-		done(nil, errTooLarge)
+		f.x.logRefusal(server, remote, errTooLarge)
 		return nil
 	}
 	if f.hasBegun.Swap(true) {
 		return nil
 	}
-	return done
+	return func(text []byte, err error) { f.x.endPresentation(server, remote, text, err) }
 }
 
 // Give answers a fetch. Only a current member gets the roster, on one connection at a time, and with presentBackoff.

@@ -49,12 +49,17 @@ func (x *exchanger) Admit(client curve.Key, local, remote netip.Addr, size int) 
 	}
 	return func(text []byte, err error) {
 		defer release()
-		if err == nil {
-			err = x.takePresented(text, client)
-		}
-		if err != nil {
-			x.logRefusal(client, remote, err)
-		}
+		x.endPresentation(client, remote, text, err)
+	}
+}
+
+// endPresentation takes the roster that was read from a peer, or logs why not.
+func (x *exchanger) endPresentation(key curve.Key, from netip.Addr, text []byte, err error) {
+	if err == nil {
+		err = x.takePresented(text, key)
+	}
+	if err != nil {
+		x.logRefusal(key, from, err)
 	}
 }
 

@@ -37,7 +37,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 	for {
 		x.mu.Lock()
 		holders := x.engine.Holders()
-		changed := x.changed
+		changed := x.changed.Next()
 		x.mu.Unlock()
 		members = x.names(append(holders.Have, x.guard.Self().Key))
 		if len(holders.Lack) == 0 {

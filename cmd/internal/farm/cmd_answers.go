@@ -53,11 +53,7 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 	if peer != (zyre.ID{}) {
 		a.Peer = peer.String()
 	}
-	a.Text = string(body)
-	if !utf8.Valid(body) {
-		a.Text = ""
-		a.Body64 = body
-	}
+	a.Text, a.Body64 = textOrBytes(body)
 	if err != nil {
 		a.Type = "FAILED"
 		a.Error = err.Error()
@@ -68,4 +64,12 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 		}
 	}
 	return a
+}
+
+// textOrBytes returns b as the "text" of a JSON line if it is UTF-8, and otherwise as its "body64".
+func textOrBytes(b []byte) (text string, body64 []byte) {
+	if utf8.Valid(b) {
+		return string(b), nil
+	}
+	return "", b
 }

@@ -24,7 +24,7 @@ type eachFlags struct {
 	on, resume, failFast, live, allowEmpty bool
 	jobs, retries                          int
 	with, junit, joblog                    string
-	results, setup, teardown               string
+	results                                string
 	env, returns, includes, junitFrom      []string
 
 	// The parsed values of the flags.
@@ -48,8 +48,8 @@ func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&e.includes, "include", nil, "also send the ignored paths that match this `glob`")
 	fs.StringArrayVar(&e.returns, "return", nil, "fetch each job's output files that match this `glob`")
 	cli.PathVar(fs, &e.results, "results", "`directory` for returned files (default: "+defaultResults+")")
-	fs.StringVar(&e.setup, "setup", "", "run this shell `command` on each worker before its jobs")
-	fs.StringVar(&e.teardown, "teardown", "", "run this shell `command` on each worker at the end")
+	fs.StringVar(&e.options.Setup, "setup", "", "run this shell `command` on each worker before its jobs")
+	fs.StringVar(&e.options.Teardown, "teardown", "", "run this shell `command` on each worker at the end")
 	fs.StringArrayVar(&e.env, "env", nil, "pass this `variable` to the jobs: NAME or NAME=VALUE")
 }
 
@@ -115,8 +115,6 @@ func (e *eachFlags) parse() (err error) {
 	keepsReports := len(e.junitFrom) > 0 && wantsReports
 	e.keepsResults = len(e.returns) > 0 || keepsReports
 	e.results = cmp.Or(e.results, defaultResults)
-	e.options.Setup = e.setup
-	e.options.Teardown = e.teardown
 	for flag, globs := range map[string][]string{"include": e.includes, "return": e.returns, "junit-from": e.junitFrom} {
 		for _, glob := range globs {
 			if err := console.CheckGlobSyntax(flag, filepath.ToSlash(glob)); err != nil && !disk.Exists(filepath.Join(e.with, glob)) {

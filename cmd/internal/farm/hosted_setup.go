@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -70,11 +71,9 @@ func (run *hostedRun) setupOutput() *tree.SetupOutput {
 // failed jobs.
 func (run *hostedRun) watchBackground(b *execute.Background) {
 	const exited = "the background processes of --setup have exited before the end of the run"
-	select {
-	case <-b.Gone():
+	if clock.IsClosed(b.Gone()) {
 		run.tell(exited + "; --live shows their output")
 		return
-	default:
 	}
 	run.tell("--setup left processes in the background; they run until the run ends, and their output is discarded")
 	select {

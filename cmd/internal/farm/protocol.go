@@ -60,7 +60,6 @@ const (
 const (
 	codeBadRequest = 400
 	codeNoEndpoint = 404 // the worker is shutting down, or another program has replaced it
-	codeTimeout    = 408 // the caller has stopped reading
 	codeNoRun      = 410 // the worker no longer holds the tree; the job did not start
 	codeStopped    = 502 // a shutdown has signaled the job; matches service.ErrInDoubt
 	codeFailed     = 500 // the job failed; its exitInfo was sent first

@@ -72,10 +72,6 @@ func liveLineOf(lines *Lines, line []byte) liveLine {
 	if lines.Stream == Stderr {
 		l.Stream = "stderr"
 	}
-	if utf8.Valid(line) {
-		l.Text = string(line)
-	} else {
-		l.Body64 = line
-	}
+	l.Text, l.Body64 = textOrBytes(line)
 	return l
 }

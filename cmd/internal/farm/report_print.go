@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
@@ -159,11 +158,7 @@ func jobOf(result *Result) (*job, error) {
 	if !result.Worker.ID.IsZero() {
 		j.Peer = result.Worker.ID.String()
 	}
-	if utf8.Valid(stdout) {
-		j.Text = string(stdout)
-	} else {
-		j.Body64 = stdout
-	}
+	j.Text, j.Body64 = textOrBytes(stdout)
 	if result.Exit >= 0 {
 		j.ExitCode = &result.Exit
 	}

@@ -1,6 +1,7 @@
 package leasecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,9 +50,7 @@ permission is restored.`,
 			if err := flags.RejectLeaf("a leaf cannot vote, because other leaves cannot reach it"); err != nil {
 				return err
 			}
-			if file == "" {
-				file = name + ".lease"
-			}
+			file = cmp.Or(file, name+".lease")
 			idFile := file + ".id"
 			hasStarted := false
 			if exists(idFile) {

@@ -29,7 +29,7 @@ func (s *Streams) Finish(code int, message string) int {
 	lost, err := s.stdout.finish()
 	switch {
 	case err == nil:
-	case isBrokenPipe(err):
+	case IsReaderGone(err):
 		code = codeBrokenPipe
 		message = ""
 	default:

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// isBrokenPipe reports whether a write has failed because the reader has exited.
-func isBrokenPipe(err error) bool { return errors.Is(err, syscall.EPIPE) }
+// IsReaderGone reports whether a write has failed because the reader has exited.
+func IsReaderGone(err error) bool { return errors.Is(err, syscall.EPIPE) }

@@ -136,6 +136,3 @@ type terminal struct {
 func (t terminal) Read(p []byte) (int, error) { return t.file.Read(p) }
 func (t terminal) Close() error               { return t.file.Close() }
 func (t terminal) Fd() uintptr                { return t.file.Fd() }
-
-// IsReaderGone reports whether err is that of a write to a pipe whose reader has exited.
-func IsReaderGone(err error) bool { return isBrokenPipe(err) }

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/order"
+	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
@@ -116,13 +117,6 @@ func (r *Client) CheckWrite(ctx context.Context) error {
 	return r.rightsOf(r.Mesh.Node().ID()).Refusal(r.Prefix)
 }
 
-// noSource replaces errNoMember if the roster has rules.
-type noSource string
-
-func (e noSource) Error() string { return string(e) }
-
-func (noSource) Is(target error) bool { return target == errNoMember }
-
 // noSourceError returns the error for a map that has no source.
 func (r *Client) noSourceError() error {
 	node := r.Mesh.Node()
@@ -141,7 +135,7 @@ func (r *Client) whyNoSource() error {
 		}
 	}
 	const form = `%s: the map needs a member with "keep": run "zyre map keep %s" on a member that the rules allow to "keep %s"`
-	return noSource(fmt.Sprintf(form, what, r.Name, r.Name))
+	return errtext.New(fmt.Sprintf(form, what, r.Name, r.Name), errNoMember)
 }
 
 // CheckSource returns the error that a read gets while no other member may provide the keys, or nil

@@ -38,7 +38,7 @@ func (p *callParams) baseName() string {
 
 func (s *session) call(p callParams) (task, error) {
 	if err := service.CheckName(p.baseName()); err != nil {
-		return task{}, errorf(codeParams, "%s", console.Message(err))
+		return task{}, invalidParams(err)
 	}
 	request, err := p.bytes()
 	// The client may be calling a service that it registered in an earlier line.

@@ -36,7 +36,7 @@ func (s *session) inbox(p inboxParams) (task, error) {
 	if p.Tries < 0 {
 		return task{}, errorf(codeParams, "tries %d: pass 1 or more, or 0 for no limit", p.Tries)
 	}
-	s.served.markServing()
+	s.served.isServing.Store(true)
 	r := &letterReader{session: s, service: name, failures: letterscmd.BoxFailures{Limit: p.Tries}}
 	return task{lane: serveLane, run: func(ctx context.Context) (any, error) {
 		if err := s.openBox(ctx, p.Box); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -134,12 +135,9 @@ func (s *session) openBox(ctx context.Context, path string) error {
 // remember adds a letter to those that flushLetters waits for.
 func (mb *mailbox) remember(key string, l *letters.Letter) {
 	posted := postedLetters{to: destination{l.To, l.Member, l.Service}, first: key, last: key}
-	for i := len(mb.recent) - 1; i >= 0; i-- {
-		if mb.recent[i].to == posted.to {
-			posted.first = mb.recent[i].first
-			mb.recent = append(mb.recent[:i], mb.recent[i+1:]...)
-			break
-		}
+	if i := slices.IndexFunc(mb.recent, func(other postedLetters) bool { return other.to == posted.to }); i >= 0 {
+		posted.first = mb.recent[i].first
+		mb.recent = slices.Delete(mb.recent, i, i+1)
 	}
 	if len(mb.recent) == maxFlushed {
 		mb.recent = mb.recent[1:]

@@ -124,7 +124,7 @@ type keyParams struct {
 // onKey is like onMap, and checks the key.
 func (s *session) onKey(p keyParams, work func(context.Context, *openMap) (any, error)) (task, error) {
 	if err := engine.CheckKey(p.Key); err != nil {
-		return task{}, errorf(codeParams, "%s", console.Message(err))
+		return task{}, invalidParams(err)
 	}
 	return s.onMap(p.Map, work)
 }

@@ -123,7 +123,7 @@ type shoutParams struct {
 
 func (s *session) shout(p shoutParams) (task, error) {
 	if err := console.CheckValue("group", zyre.Config{Groups: []string{p.Group}}); err != nil {
-		return task{}, errorf(codeParams, "%s", console.Message(err))
+		return task{}, invalidParams(err)
 	}
 	content, err := p.bytes()
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {

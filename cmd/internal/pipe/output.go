@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
 const (
@@ -42,16 +43,16 @@ type output struct {
 	failed chan struct{} // closed after a write has failed
 
 	mu              sync.Mutex
-	queue           []byte        // whole lines; the first may be partly written
-	written         int64         // bytes that have left the queue
-	lastWrite       time.Time     // when a write last completed, or the queue became nonempty
-	lastProgress    time.Time     // like lastWrite, but updated only once per minProgressBytes
-	changed         chan struct{} // closed and replaced to wake the waiters
-	writing         bool          // writeLoop is running
-	dropped         int           // events dropped since the last DROPPED event
-	droppedMessages int           // the whispers and shouts among them
-	inputEnded      bool          // no more requests can arrive, so responses need no backpressure
-	err             error         // why a write failed; nil if none has
+	queue           []byte       // whole lines; the first may be partly written
+	written         int64        // bytes that have left the queue
+	lastWrite       time.Time    // when a write last completed, or the queue became nonempty
+	lastProgress    time.Time    // like lastWrite, but updated only once per minProgressBytes
+	changed         clock.Signal // broadcast when the state changes
+	writing         bool         // writeLoop is running
+	dropped         int          // events dropped since the last DROPPED event
+	droppedMessages int          // the whispers and shouts among them
+	inputEnded      bool         // no more requests can arrive, so responses need no backpressure
+	err             error        // why a write failed; nil if none has
 
 	responses     []span // the responses in the queue
 	responseBytes int    // their total size
@@ -68,7 +69,7 @@ type span struct {
 }
 
 func newOutput(w io.Writer) *output {
-	return &output{w: w, failed: make(chan struct{}), changed: make(chan struct{})}
+	return &output{w: w, failed: make(chan struct{})}
 }
 
 // respond queues a response. It waits while too many responses are queued, which eventually stops the
@@ -182,7 +183,7 @@ func (o *output) markInputEnded() {
 	defer o.mu.Unlock()
 	o.inputEnded = true
 	o.lastWrite = time.Now()
-	o.wake()
+	o.changed.Broadcast()
 }
 
 // close waits until the queue is empty, or the client has stalled. It returns an error if that has cost
@@ -233,7 +234,7 @@ func (o *output) await(ctx context.Context, progress *time.Time, timeout time.Du
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		changed := o.changed
+		changed := o.changed.Next()
 		o.mu.Unlock()
 		select {
 		case <-changed:
@@ -284,7 +285,7 @@ func (o *output) writeLoop() {
 
 // afterWrite records the result of a write. The caller must hold mu.
 func (o *output) afterWrite(n int, err error) {
-	defer o.wake()
+	defer o.changed.Broadcast()
 	if err != nil {
 		o.err = err
 		close(o.failed)
@@ -307,11 +308,6 @@ func (o *output) afterWrite(n int, err error) {
 		o.droppedMessages = 0
 		o.dropped = 0
 	}
-}
-
-func (o *output) wake() {
-	close(o.changed)
-	o.changed = make(chan struct{})
 }
 
 // A droppedEvent tells the client how many events it missed at this point.

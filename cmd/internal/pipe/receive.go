@@ -96,7 +96,7 @@ func (s *session) receive(p receiveParams) (task, error) {
 		}
 	}
 	if p.Confirm {
-		s.served.markServing()
+		s.served.isServing.Store(true)
 	}
 	return task{lane: receiveLane, run: func(ctx context.Context) (any, error) {
 		if s.files.dir != "" {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
@@ -34,8 +35,9 @@ var errClientExited = service.Fail(502, "the program exited before it answered")
 type server struct {
 	ended chan struct{} // closed when the input has ended, so no more responses can arrive
 
+	isServing atomic.Bool // the client has sent a request after which it must answer ours
+
 	mu      sync.Mutex
-	serving bool // the client has sent a request after which it must answer ours
 	names   map[string]*offer
 	waiting map[uint64]chan reply // by the ID of our request
 	lastID  uint64
@@ -56,7 +58,7 @@ type serveParams struct {
 // request.
 func (s *session) serve(p serveParams) (task, error) {
 	if err := cmp.Or(service.CheckName(p.Service), lookup.CheckOwnService(s.node, p.Service)); err != nil {
-		return task{}, errorf(codeParams, "%s", console.Message(err))
+		return task{}, invalidParams(err)
 	}
 	if p.Parallel < 0 || p.Parallel > maxParallel {
 		return task{}, errorf(codeParams, "parallel %d: expected 1 to %d", p.Parallel, maxParallel)
@@ -65,7 +67,7 @@ func (s *session) serve(p serveParams) (task, error) {
 	if p.Parallel > 0 {
 		options = append(options, service.Parallel(p.Parallel))
 	}
-	s.served.markServing()
+	s.served.isServing.Store(true)
 	return task{lane: serveLane, run: func(context.Context) (any, error) {
 		return emptyResult{}, s.addOffer(p.Service, callOffer, func() error {
 			_, err := s.mesh.Serve(p.Service, s.forwardCall, options...) // Closing the mesh closes the service.
@@ -129,18 +131,6 @@ func (s *session) awaitResponse(caller zyre.ID) {
 	}
 }
 
-func (srv *server) markServing() {
-	srv.mu.Lock()
-	defer srv.mu.Unlock()
-	srv.serving = true
-}
-
-func (srv *server) isServing() bool {
-	srv.mu.Lock()
-	defer srv.mu.Unlock()
-	return srv.serving
-}
-
 // addPending allocates the ID for a request to the client, and the channel for its response.
 func (srv *server) addPending() (id json.RawMessage, replies <-chan reply, forget func()) {
 	srv.mu.Lock()
@@ -196,8 +186,5 @@ func toFailure(e *rpcError) error {
 	}
 	return service.Fail(e.Code, e.Message)
 }
-
-// end fails the calls that are waiting for the client, and makes later calls go to other instances.
-func (srv *server) end() { close(srv.ended) }
 
 func (srv *server) hasEnded() bool { return clock.IsClosed(srv.ended) }

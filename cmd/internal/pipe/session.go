@@ -178,7 +178,7 @@ func (s *session) run(signaled context.Context, in io.Reader, keys *console.Prin
 
 	err := s.read(ctx, in)
 	s.out.markInputEnded()
-	s.served.end()
+	close(s.served.ended) // fails the calls that wait for the client; later ones go to other instances
 	slow := time.AfterFunc(shutdownNoticeDelay, func() { warn(s.stderr, "the input has ended; waiting for its last requests") })
 	s.tasks.Wait()
 	slow.Stop()
@@ -344,7 +344,7 @@ func (s *session) reserve(ctx context.Context, t task, size int) (release func()
 	switch {
 	case t.lane != "":
 		return s.otherBudget.take(ctx, size)
-	case !s.served.isServing():
+	case !s.served.isServing.Load():
 		return s.callBudget.take(ctx, size)
 	}
 	// A client that serves calls must not be blocked: the calls in flight may depend on its responses,

@@ -13,6 +13,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -38,20 +40,16 @@ const (
 
 // askServices queries peers for their services until ctx is done.
 func (t *meter) askServices(ctx context.Context, m *service.Mesh) {
-	for tick := time.NewTicker(serviceQueryInterval); ; {
+	for {
 		services := map[string][]farm.OfferedService{}
 		instances := farm.CollectServices(ctx, m)
-		tick.Reset(max(serviceQueryInterval, intervalPerInstance*time.Duration(len(instances))))
 		for _, o := range instances {
 			services[o.Peer] = append(services[o.Peer], o)
 		}
 		t.mu.Lock()
 		t.services = services
 		t.mu.Unlock()
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			tick.Stop()
+		if clock.Sleep(ctx, max(serviceQueryInterval, intervalPerInstance*time.Duration(len(instances)))) != nil {
 			return
 		}
 	}
@@ -107,9 +105,7 @@ func (t *meter) record(ev *zyre.Event) {
 	case zyre.Whisper, zyre.Shout:
 		s := t.received[ev.Peer]
 		s.messages++
-		for _, f := range ev.Frames {
-			s.bytes += uint64(len(f))
-		}
+		s.bytes += uint64(framing.Size(ev.Frames))
 		t.received[ev.Peer] = s
 	case zyre.Exit:
 		delete(t.received, ev.Peer)

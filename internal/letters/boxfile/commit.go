@@ -234,9 +234,7 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 		if time.Since(moved) > lockTimeout {
 			return fmt.Errorf("another program has locked the file for %v: %w", lockTimeout, err)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if clock.Sleep(ctx, pause) != nil {
 			return context.Cause(ctx)
 		}
 	}

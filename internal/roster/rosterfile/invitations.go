@@ -2,6 +2,7 @@ package rosterfile
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -234,9 +235,7 @@ func (d Dir) OpenInvitation(terms Terms, defaultTime time.Duration, now time.Tim
 		if err != nil {
 			return err
 		}
-		if terms.For == 0 {
-			terms.For = defaultTime
-		}
+		terms.For = cmp.Or(terms.For, defaultTime)
 		in = &Invitation{Terms: terms, Nonce: rand.Text(), Created: now.UTC(), Previous: previous, IsReplacement: previous != nil}
 		all.list = append(all.list, in)
 		return d.saveInvitations(all)

@@ -18,6 +18,7 @@ func TestDisplacedInstalls(t *testing.T) {
 		{"a fallback", "1 2,fw@b 1 fw@b", "fw@b"},
 		{"a repaired fallback", "1 2,fw@b 1 2,fw@b fw@b", ""},
 		{"a second fallback", "1 2,fw@b 1 2,fw@b 1 fw@b", "fw@b"},
+		{"a rebuild with the same version", "1 2,fw@b 1 2,fw@c 3,d@d fw@c", "fw@c"},
 		{"flashed by hand", "1 2,fw@b 3 fw@b", "fw@b"},
 		{"a reinstall before its reboot", "0 1,a@a 2,b@b 2,a@a a@a", ""},
 		{"what a reinstall has replaced", "0 1,a@a 2,b@b 1,a@a b@b", "b@b"},

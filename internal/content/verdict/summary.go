@@ -3,7 +3,6 @@ package verdict
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -148,7 +147,10 @@ func (t *Table) newestNamesakes() map[namesake]uint64 {
 // Totals returns how many transfers have succeeded, and how many were unnecessary. A receiver that restarts counts once.
 func (t *Table) Totals() (sent, had uint64) {
 	had = t.had
-	rows := slices.Collect(maps.Values(t.rows))
+	var rows []*row
+	for _, r := range t.rows { // in any order
+		rows = append(rows, r)
+	}
 	order.Sort(rows, func(a, b *row) int { return cmp.Compare(a.joined, b.joined) })
 	last := map[namesake]*row{}
 	for _, r := range rows {

@@ -13,10 +13,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/block"
 )
 
 const blockRecords = 1000
@@ -164,4 +166,25 @@ func TestADamagedOpenBlockDoesNotStopTheWriter(t *testing.T) {
 	check.NoError(t, err)
 	check.Equal(t, "intact records", count, maxOpen)
 	check.Equal(t, "damage", damaged, store.DamageError{{From: modelStart, To: modelStart.Add(900 * time.Millisecond), Records: 10}})
+}
+
+// Salvaging a log must not need memory for all of it.
+func TestSalvagingMeasuresWhatItHolds(t *testing.T) {
+	r := &block.Record{Time: 1, Content: []byte(`"text"`)}
+	b := block.Open([]*block.Record{r, r})
+	s := salvager{copied: map[kindMinute]int64{}}
+	s.addRow(&sqlitefile.Row{Types: blockTypes, Numbers: []int64{5: b.Size, 6: int64(b.Checksum)}, Bytes: [][]byte{8: b.Data}})
+	check.Equal(t, "the size", s.size, 2*r.Size())
+}
+
+func TestWithoutARepairTheOtherBlocksAreRead(t *testing.T) {
+	t.Parallel()
+	path, data := threeBlocks(t)
+	damage(t, path, data, clearThePage) // the page with its row
+	s := check.Must(Open(t.Context(), path, Options{Existing: true}))
+	defer s.Close()
+	_, damaged, err := readAll(t.Context(), s, store.Filter{})
+	check.NoError(t, err)
+	check.Equal(t, "whether damage is reported", len(damaged) > 0, true)
+	check.Equal(t, "copies", check.Must(filepath.Glob(path+".*")), nil)
 }

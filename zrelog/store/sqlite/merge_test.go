@@ -90,3 +90,16 @@ func TestAnInterruptedSearchAdvancesInOverlappingBlocks(t *testing.T) {
 		check.Equal(t, "pages", pages, c.pages)
 	}
 }
+
+func TestADamagedBlockDoesNotStopMerging(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "log.db")
+	s := check.Must(Open(t.Context(), path, Options{}))
+	pileUp(t, s, pileSize+1)
+	check.NoError(t, s.w.alter(t.Context(), "UPDATE blocks SET checksum = 0 WHERE id = (SELECT min(id) FROM blocks)"))
+	check.NoError(t, s.Close())
+	s = check.Must(Open(t.Context(), path, Options{}))
+	defer s.Close()
+	s.AwaitUpgrade()
+	check.Equal(t, "the overlap", overlap(t, s), 2)
+}

@@ -143,7 +143,8 @@ func (m *model) damage(p filePage) {
 	want := Entries(m.t, m.s)
 	m.overwrite(p)
 	for _, o := range []Options{{ReadOnly: true}, {}} {
-		o.Logger = slog.New(slog.DiscardHandler)
+		var log strings.Builder
+		o.Logger = slog.New(slog.NewTextHandler(&log, nil))
 		m.s = check.Must(Open(m.t.Context(), m.path, o))
 		check.Must(m.s.Stats(m.t.Context()))
 		check.Must(m.s.Nodes(m.t.Context()))
@@ -151,6 +152,7 @@ func (m *model) damage(p filePage) {
 		if o.ReadOnly {
 			m.checkLoss(want, p)
 			check.NoError(m.t, m.s.Close())
+			check.Equal(m.t, "whether it has warned", strings.Contains(log.String(), "temporary copy"), m.s.copyDir != "")
 			if _, err := os.Stat(m.s.copyDir); err == nil {
 				m.t.Error("the reader has left its copy")
 			}
@@ -207,7 +209,7 @@ func wideModel(t *testing.T, version int) *model {
 func TestADamagedPageOfEveryKind(t *testing.T) {
 	t.Parallel()
 	for version, essential := range map[int][]string{
-		rowsVersion: {"records leaf", "free list"}, blocksVersion: {"header", "blocks internal", "blocks leaf", "sources leaf"},
+		rowsVersion: {"records leaf", "free list"}, blocksVersion: {"header", "blocks internal", "blocks leaf", "sources leaf", "groups leaf"},
 	} {
 		whole := wideModel(t, version)
 		kinds := whole.pagesByKind()

@@ -189,7 +189,7 @@ func TestExpectListsTheOtherInstallers(t *testing.T) {
 			var warnings strings.Builder
 			opt := publish.Options{Label: fmt.Sprint(batch), Expect: []string{"lamp"}, Batch: batch, Stderr: &warnings}
 			check.NoError(t, f.run(f.publisherConfig(), f.publisher(opt, io.Discard, nil)))
-			check.Equal(t, warnings.String(), strings.Count(warnings.String(), "not sent to ann, door:"), 1)
+			check.Equal(t, warnings.String(), strings.Count(warnings.String(), "leaving out ann, door:"), 1)
 		}
 	})
 }

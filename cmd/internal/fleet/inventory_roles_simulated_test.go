@@ -38,7 +38,6 @@ func TestADeviceFollowsItsRole(t *testing.T) {
 			hosttest.NewHome(t)
 			simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 				f.setRoles("door", "stable")
-				f.setRoles("ann", "beta")
 				f.setRoles("lamp", "beta")
 				gw := f.riggedRecorder("gw1")
 				lamp := f.riggedDevice("lamp", deviceOptions{})
@@ -89,7 +88,7 @@ func TestARollbackUnderItsOwnNameNeedsAReinstall(t *testing.T) {
 		check.NoError(t, rollOut("1", onlyLamp))
 		check.NoError(t, rollOut("2", onlyLamp))
 		check.Equal(t, "the version of a device that is not selected", door.running(), "")
-		wantLines(t, warnings.String(), "not sent to door:")
+		wantLines(t, warnings.String(), "leaving out door:")
 		wantLines(t, fmt.Sprint(rollOut("1", onlyLamp)), "now runs 2", "--reinstall")
 
 		// A standing offer goes on to the next device, although none may fail.

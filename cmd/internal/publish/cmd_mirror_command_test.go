@@ -43,7 +43,7 @@ func TestACommandRunsOnceForEachMirroredVersion(t *testing.T) {
 
 func TestAMirrorLeavesOutACommandThatIsNotSelected(t *testing.T) {
 	l := newInstallingLab(t, "echo ran")
-	l.publish("--mirror --expect=other --wait=3s", 1, "not sent to lab:", "confirmed by 0 of 1")
+	l.publish("--mirror --expect=other --wait=3s", 1, "leaving out lab:", "confirmed by 0 of 1")
 	wantRuns(t, l.receiver, 0)
 	l.publish("--mirror --expect=lab", 0, "confirmed by 1 device")
 	wantRuns(t, l.receiver, 3)

@@ -214,7 +214,7 @@ func (r *mirrorRun) presentReceivers() []zyre.Peer {
 
 // groupsOf returns those of the job's groups that a peer gets files for.
 func (r *mirrorRun) groupsOf(peer *zyre.Peer) []string {
-	if !r.isAudience(peer.Groups) || !r.tracker.IsFor(peer) || (r.tracker.LeavesOut(peer) && !r.Check) {
+	if !r.isAudience(peer.Groups) || !r.tracker.IsFor(peer) || r.tracker.LeavesOut(peer) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(r.Groups), func(group string) bool { return group != "" && !slices.Contains(peer.Groups, group) })

@@ -13,7 +13,7 @@ import (
 
 // listUnselected names the receivers that get nothing because they would install it, whenever there are more of them.
 func (p *Job) listUnselected(out *transfer.Printer) {
-	if len(p.Expect) == 0 || p.Check {
+	if len(p.Expect) == 0 {
 		return
 	}
 	var names []string
@@ -27,7 +27,7 @@ func (p *Job) listUnselected(out *transfer.Printer) {
 		p.unselected = len(names)
 		slices.Sort(names)
 		out.Clear()
-		lookup.Warn(p.Stderr, "not sent to "+console.Escape(transfer.ShortList(names))+
-			": a receiver with an install command gets the files only if --expect selects it")
+		lookup.Warn(p.Stderr, "leaving out "+console.Escape(transfer.ShortList(names))+
+			": a receiver with an install command takes part only if --expect selects it")
 	}
 }

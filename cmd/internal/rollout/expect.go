@@ -29,7 +29,10 @@ func (known resolver) resolve(policy *access.Policy, words []string, role string
 		case known[word] == nil:
 			return nil, err
 		default:
-			former = append(former, known[word]...)
+			former = append(former, slices.DeleteFunc(slices.Clone(known[word]), func(d engine.Device) bool {
+				_, isMember := policy.Member(d.Selectors[0].Key)
+				return isMember && policy.IsRoster() // It was the last one to leave a role.
+			})...)
 		}
 	}
 	for _, m := range policy.WithRole(role) {

@@ -100,7 +100,8 @@ func (p *poller) apply(ctx context.Context, input func(*engine.Tally)) {
 }
 
 func (p *poller) record(ctx context.Context, file engine.File, result engine.Result) {
-	if result.State.IsStored() && !p.poll.OrderOnly {
+	mayBeBlocked := result.State == engine.Waiting && p.tracker.plan.Batch > 0
+	if result.State.IsStored() && !p.poll.OrderOnly && !mayBeBlocked {
 		p.tracker.table(func(t *verdict.Table) { t.Confirm(p.poll.Peer, file) })
 	}
 	p.apply(ctx, func(e *engine.Tally) { e.Answered(time.Now(), p.poll, file, result) })

@@ -65,7 +65,7 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 
 // markDisplaced sets engine.Update.Instead in the updates of a query about files.
 func (r *Receiver) markDisplaced(files []engine.File, updates []engine.Update) {
-	if version, _ := r.running(); version == "" || r.command == nil {
+	if version, _ := r.running(); version == "" {
 		return
 	}
 	f := &r.versionFile

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -51,8 +50,8 @@ type Record struct {
 	Earlier string `json:"earlier,omitempty"`
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
-	// Role is the Audience.For of the last standing offer of this content, unless it was published once since then.
-	Role string `json:"role,omitempty"`
+	// Offered is the last content from a role's standing offer, as DIGEST/ROLE. A hotfix may have replaced it.
+	Offered string `json:"offered,omitempty"`
 	Source
 	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
 	Past string `json:"past,omitempty"`
@@ -90,21 +89,20 @@ func (r Record) IsTombstone() bool { return r.SHA256 == "" }
 func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error) {
 	isSame := digest == r.SHA256
 	var err error
-	var role string
 	switch {
 	case offer == nil:
 		err = r.checkUnnumbered(digest, from)
-	case offer.For != "" && r.Role != "" && !hasWord(offer.Roles, r.Role):
+	case offer.For != "" && r.role() != "" && !hasWord(offer.Roles, r.role()):
 		r.Seen = ""
-		role = offer.For
 	default:
 		err = r.checkNumbered(digest, offer)
-		role = offer.For
 	}
 	hasValidNumber := offer != nil && err == nil
+	if isFirstClaim := isSame && r.role() == ""; offer != nil && offer.For != "" && (hasValidNumber || isFirstClaim) {
+		r.Offered = short(digest) + "/" + offer.For
+	}
 	switch {
 	case isSame && !hasValidNumber:
-		r.Role = cmp.Or(r.Role, role)
 		return r, nil
 	case err != nil:
 		return r, err
@@ -114,12 +112,19 @@ func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error)
 		r.Since = r.Stamp
 	}
 	r.Unnumbered = offer == nil
-	r.Role = role
 	if offer != nil {
 		r.Stamp = offer.Stamp
 		r.Seen = r.Seen.Merge(offer.After).With(offer.Stamp)
 	}
 	return r, nil
+}
+
+// role returns the role for which the receiver has its content, or "".
+func (r Record) role() string {
+	if role, isCurrent := strings.CutPrefix(r.Offered, short(r.SHA256)+"/"); isCurrent {
+		return role
+	}
+	return ""
 }
 
 // checkNumbered returns nil if the offer is a newer publication than that of the record.
@@ -191,7 +196,6 @@ func (r Record) replaced(digest string, from Source) Record {
 	r.Earlier = joinLast(r.publications(), maxPast)
 	r.SHA256 = digest
 	r.Since = ""
-	r.Role = ""
 	r.Refusal = Refusal{}
 	r.Source = from
 	return r

@@ -141,5 +141,5 @@ func (s *orderScript) accept(device, version string, offer *Offer, from Source) 
 }
 
 func describe(r Record) string {
-	return fmt.Sprintf("has %s as %q seen=%q past=%q%s%s\n", r.SHA256, r.Stamp, r.Seen, r.Past, flag(r.Unnumbered, "unnumbered"), flag(r.Role != "", "for "+r.Role))
+	return fmt.Sprintf("has %s as %q seen=%q past=%q%s%s\n", r.SHA256, r.Stamp, r.Seen, r.Past, flag(r.Unnumbered, "unnumbered"), flag(r.role() != "", "for "+r.role()))
 }

@@ -47,9 +47,10 @@ type QueueEffects struct {
 
 // Queue is the state of one receiver. It is not safe for concurrent use.
 type Queue struct {
-	inbox      Inbox
-	hasCommand bool
-	effects    QueueEffects
+	inbox       Inbox
+	hasCommand  bool
+	hasObserved bool // see Observe
+	effects     QueueEffects
 
 	records map[string]Record // by path; one for each file of the inbox, and each path in absent
 	absent  map[string]bool   // paths with a record but no file; at most maxAbsent

@@ -44,6 +44,14 @@ func (e *Queue) Unlock() {
 	}
 	path := e.locked.path
 	e.locked = nil
+	for _, q := range e.queries {
+		for i, result := range q.results {
+			if q.isBusy && result.State == Absent {
+				e.set(q, i, result)
+			}
+		}
+		q.isBusy = false
+	}
 	e.reviewOverlapping(path)
 }
 

@@ -119,9 +119,9 @@ func (e *Queue) supersede(path, digest string) {
 func (e *Queue) judge(from Sender, asked *Asked) error {
 	switch {
 	case asked.Offer != nil:
-		old := e.recordOf(asked.File)
+		old := e.recordOf(asked.File).role()
 		err := e.Admit(asked.File, from, asked.Offer)
-		if next := e.recordOf(asked.File); old.Role != "" && next.Role != "" && next.Role != old.Role {
+		if next := e.recordOf(asked.File).role(); old != "" && next != "" && next != old {
 			e.effects.Resubscribe = append(e.effects.Resubscribe, from.ID)
 		}
 		return err
@@ -201,7 +201,7 @@ func (e *Queue) Describe(f File) Item {
 func (item *Item) setOrder(r *Record) {
 	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
 	item.Stamp = r.Stamp
-	item.Role = r.Role
+	item.Role = r.role()
 	if r.Unnumbered || r.Stamp == "" {
 		item.Stamp = UnknownStamp
 	}

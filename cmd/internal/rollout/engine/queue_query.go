@@ -21,6 +21,7 @@ type Query struct {
 	owner  string // identifies one run of the publisher, across all its queries
 	sender Sender
 	asked  []Asked
+	isBusy bool // the command that was running for another file when the query began has not ended
 	// index maps a path to its position in asked. Declined files are left out, so that the sender
 	// can neither learn about them nor start their command.
 	index map[string]int
@@ -75,6 +76,10 @@ func (e *Queue) Open(run string, from Sender, files []Asked) (*Query, error) {
 			q.since[i] = e.recordOf(files[i].File).Since
 		}
 	}
+	if e.locked != nil {
+		_, isAsked := q.index[e.locked.path]
+		q.isBusy = !isAsked
+	}
 	e.queries = append(e.queries, q)
 	delete(e.isServed, from.ID)
 	return q, nil
@@ -86,9 +91,9 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 	updates = []Update{} // encoded as [], not as null
 	isComplete = true
 	for i, result := range q.results {
+		result.Blocked = result.State == Absent && (q.isBlocked[i] || q.isBusy)
 		if result.State == Absent && q.isBlocked[i] {
 			result.State = Waiting
-			result.Blocked = true
 		}
 		if q.unsent[i] {
 			updates = append(updates, Update{Index: i, Result: result, Seen: string(q.seen[i]), Since: q.since[i]})

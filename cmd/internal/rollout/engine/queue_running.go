@@ -30,7 +30,12 @@ func (e *Queue) Observe(t *Trail, running string, installed []File) (fallback La
 	for _, f := range installed {
 		items = append(items, e.Describe(f))
 	}
+	before := t.Running
 	t.observe(items, e.hasCommand, running, len(e.started) > 0)
+	if e.hasCommand && (len(installed) > 0 || !e.hasObserved) {
+		t.credit(before, installed, !e.hasObserved)
+	}
+	e.hasObserved = true
 	if t.Running != running {
 		return UpToDate
 	}

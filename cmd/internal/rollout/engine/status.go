@@ -50,7 +50,7 @@ type Result struct {
 	Reason string `json:"reason,omitempty"`
 	// Earlier means that the command had already succeeded before this run of the publisher.
 	Earlier bool `json:"earlier,omitempty"`
-	// Blocked accompanies Waiting if the command that is running is that of another version.
+	// Blocked means that the command is running for another version of the file or, with Absent, for another file.
 	Blocked bool `json:"blocked,omitempty"`
 }
 
@@ -98,7 +98,7 @@ type Item struct {
 	Stamp Stamp `json:"publication,omitempty"`
 	// Next is the start of the digest of the newest accepted publication, if that is another version.
 	Next string `json:"next,omitempty"`
-	// Role is the Record.Role of that publication.
+	// Role is the role whose standing offer has brought that content.
 	Role string `json:"role,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`

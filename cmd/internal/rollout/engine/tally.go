@@ -79,6 +79,7 @@ type TallyEffects struct {
 type Tally struct {
 	cfg     TallyConfig
 	devices deviceIndex
+	selects bool // devices are expected, or have been
 	effects TallyEffects
 
 	began        time.Time
@@ -123,6 +124,7 @@ func (e *Tally) Begin(now time.Time) { e.began = now }
 func (e *Tally) SetDevices(devices []Device) {
 	old := e.devices
 	e.devices = indexDevices(devices)
+	e.selects = e.selects || len(devices) > 0
 	e.hasLooked = false
 	for _, d := range old.all {
 		if e.devices.byID[d.id] == nil {
@@ -227,7 +229,7 @@ func (e *Tally) IsExpected(p *Peer) bool { return e.devices.of(p) != nil }
 // files nor queried, because a query is an offer.
 func (e *Tally) LeavesOut(p *Peer) bool {
 	mayInstall := p.Kind == Runs || p.Kind == OtherKind
-	return mayInstall && len(e.devices.all) > 0 && !e.IsExpected(p)
+	return mayInstall && e.selects && !e.IsExpected(p)
 }
 
 // update records whether a receiver is connected, and starts or stops its poll. p is the peer with

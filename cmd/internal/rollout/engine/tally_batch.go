@@ -240,7 +240,7 @@ func (e *Tally) followTurn(now time.Time, id string) {
 	case isOverdue:
 		e.timeOut(now, id, r)
 	case !r.hasAnswered:
-	case isUnsent && !e.progress.Proven && r.isBusy(turn):
+	case isUnsent && !e.progress.Proven && (r.isBusy() || (turn.Inherited && r.counts[Waiting] > 0)):
 		turn = turn.running(r)
 		turn.Inherited = true
 		e.setTurn(id, turn)

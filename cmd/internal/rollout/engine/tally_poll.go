@@ -71,7 +71,7 @@ func (e *Tally) QueryEnded(now time.Time, p *Poll, files []File) {
 	p.awaitsAnswer = false
 	for _, file := range files {
 		// Waiting has no timeout, so it must not outlive the query that would report its end.
-		if p.receiver.results[file].State == Waiting {
+		if result := p.receiver.results[file]; result.State == Waiting || result.Blocked {
 			e.set(now, p.receiver, file, Result{State: Absent, Reason: "its command had not finished"})
 		}
 	}

@@ -205,7 +205,7 @@ func (e *Tally) mayBeLeftOut(id Identity) bool {
 		p = c.peer
 	}
 	if p == nil {
-		return len(e.devices.all) > 0 && !id.ID.IsZero()
+		return e.selects && !id.ID.IsZero()
 	}
 	return e.LeavesOut(p)
 }

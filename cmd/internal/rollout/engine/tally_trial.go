@@ -1,6 +1,9 @@
 package engine
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Until some command has succeeded, the files are on trial, and one device installs them at a time. Receivers
 // without a command neither wait for the trial nor end it.
@@ -24,7 +27,7 @@ func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
 			if holder.peer.Kind == Runs && age < gatherTime {
 				return true
 			}
-		case !turn.Command:
+		case !turn.Command, holder != nil && e.isStuck(holder, age):
 		case age < e.cfg.Wait:
 			return true
 		default:
@@ -34,13 +37,16 @@ func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
 	return atRisk > e.cfg.MaxFailures
 }
 
-// isBusy reports whether r is still installing another version. Only Result.Blocked proves that, but receivers of
-// release 0.10.0 do not set it.
-func (r *receiver) isBusy(turn Turn) bool {
-	for _, result := range r.results { // in any order
-		if result.State == Waiting && (result.Blocked || turn.Inherited) {
-			return true
-		}
-	}
-	return false
+// isBusy reports whether r is still installing something else.
+func (r *receiver) isBusy() bool {
+	return slices.ContainsFunc(r.files, func(f File) bool { return r.results[f].Blocked })
+}
+
+// isStuck reports whether r has been offered the files, but cannot store them. A receiver of release 0.10.0 does not
+// set Result.Blocked, so it waits for its command although it has none of the files.
+func (e *Tally) isStuck(r *receiver, age time.Duration) bool {
+	hasArrived := func(f File) bool { return e.cfg.Transfer(r.peer.Identity, f).State == OK }
+	wasSent := e.progress.Installs[r.lasting].Count > 0
+	isBlocked := r.counts[Waiting] > 0 && age >= gatherTime && !wasSent && !slices.ContainsFunc(r.files, hasArrived)
+	return isBlocked || (r.counts[Refused] == len(r.files) && e.isBlameless(r))
 }

@@ -153,7 +153,7 @@ func (e *Tally) hasTimedOut(now time.Time, r *receiver) bool {
 		return now.Sub(r.lastChange) >= e.cfg.Wait
 	}
 	isAnswering := r.poll != nil && r.poll.awaitsAnswer
-	isRunningCommand := r.counts[Waiting] > 0
+	isRunningCommand := r.counts[Waiting] > 0 || (r.holdsTurn && !r.mayDownload && r.isBusy())
 	if isAnswering || isRunningCommand || e.files == nil {
 		return false
 	}

@@ -31,6 +31,8 @@ type Trail struct {
 	Proven string `json:"proven,omitempty"`
 	// IsLost means that the stored trail was damaged. It ends with a reinstall, or an install that changes the version.
 	IsLost bool `json:"lost,omitempty"`
+	// Last is the installName of the last success, until the version changes or the receiver restarts.
+	Last string `json:"last,omitempty"`
 	// Installs has the last success of each file, by installName: see maxFollowed.
 	Installs map[string]Install `json:"installs,omitempty"`
 }
@@ -41,7 +43,7 @@ type Install struct {
 	Time   int64  `json:"time,omitempty"`
 	// IsCause means that the change from Trail.Before is attributed to this file.
 	IsCause bool `json:"cause,omitempty"`
-	// Led is the version to which an install of this name, or the reboot after it, has changed, as DIGEST/TAG.
+	// Led is the version to which this install, or the reboot after it, has changed, as DIGEST/TAG. Recorders do not set it.
 	Led string `json:"led,omitempty"`
 }
 
@@ -114,10 +116,6 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 		if isUpdate || (isReinstall && !isKnown) {
 			isCause[name] = true
 		}
-		if isReinstall && next.Led != next.Digest+"/"+Tag(t.Running) {
-			next.Led = "" // The user has asked for this, so only its own effect counts.
-			installs[name] = next
-		}
 		hasReinstall = hasReinstall || isReinstall
 	}
 	if len(isCause) > 0 && t.Running != "" {
@@ -156,9 +154,6 @@ func (t *Trail) settle(running string, cameWithInstall bool) {
 		t.IsAstray = false
 		t.Later = withVersions(t.Later, tag)
 		t.HasLeft = t.Before != ""
-		if t.HasLeft {
-			t.credit(tag)
-		}
 		if cameWithInstall && t.HasLeft {
 			t.Proven = running
 		}

@@ -2,34 +2,33 @@ package engine
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
 // A success stays on record when another file or a bootloader replaces what the command has installed, as
 // fw-1.2.bin does with fw-1.1.bin. The running version shows that, if the install had changed it.
 
-// hasLed reports whether the last success has changed the running version.
-func (i Install) hasLed() bool { return strings.HasPrefix(i.Led, i.Digest+"/") }
+func (t *Trail) resultOf(install Install) string { return install.Digest + "/" + Tag(t.Running) }
 
-func (i Install) ledTo() (tag string) { return i.Led[strings.IndexByte(i.Led, '/')+1:] }
-
-// credit attributes the version with that Tag to the causes that have not led to any.
-func (t *Trail) credit(tag string) {
-	var explained []string
-	for name, install := range t.Installs { // in any order
-		if install.IsCause && !install.hasLed() {
-			explained = append(explained, install.ledTo())
-			install.Led = install.Digest + "/" + tag
-			t.Installs[name] = install
-		}
+// credit records what the last success has led to. before is Running from before the last observation, which was made
+// either at the start of the receiver or with the given successes.
+func (t *Trail) credit(before string, installed []File, isStart bool) {
+	if !isStart {
+		t.Last = installName(installed[0])
 	}
-	// A configuration file shares the credit with a firmware before the same reboot, until the firmware changes alone.
-	for name, install := range t.Installs { // in any order
-		if !install.IsCause && slices.Contains(explained, install.ledTo()) {
-			install.Led = ""
-			t.Installs[name] = install
-		}
+	install, isKnown := t.Installs[t.Last]
+	if !isKnown {
+		return
+	}
+	hasChanged := before != "" && before != t.Running
+	if hasChanged {
+		install.Led = t.resultOf(install)
+	} else if install.Led != t.resultOf(install) {
+		install.Led = "" // It belongs to an earlier install.
+	}
+	t.Installs[t.Last] = install
+	if hasChanged || isStart {
+		t.Last = ""
 	}
 }
 
@@ -38,8 +37,8 @@ func (t *Trail) credit(tag string) {
 func (t *Trail) Displaced(files []File) (displaced []File) {
 	for _, f := range files {
 		switch install := t.Installs[installName(f)]; {
-		case install.Digest != short(f.SHA256) || !install.hasLed():
-		case install.ledTo() == Tag(t.Running):
+		case !strings.HasPrefix(install.Led, short(f.SHA256)+"/"):
+		case install.Led == t.resultOf(install):
 			return nil
 		default:
 			displaced = append(displaced, f)

@@ -252,6 +252,8 @@ zyre listen --roster gw1 &
 		"everybody":     {rules(`* publish fw.bin`), true},
 		"no rules":      {rules(`# none`), true},
 		"no permission": {rules(`laptop * *\nsensor publish fw.bin\ngateway call fw.bin\ngw1 publish fw # old, fw.bin`), false},
+		"no wildcards":  {rules(`gateway publish fw?bin, fw[.]bin`), false},
+		"an open mesh":  {"zyre publish boot_id --stay --expect lamp &\n", false},
 		"a publisher":   {withoutRoster + "zyre publish boot_id --stay --expect lamp &\n", true},
 		"a bystander":   {withoutRoster + "zyre listen &\n", false},
 	} {
@@ -270,7 +272,7 @@ fall_back() { echo rejected; }
 restart() { exit; }`)
 			wantAll(t, runTour(t, b.dir, `ln -s /proc/uptime; export ZYRE_PORT=$(. ./board.sh; echo "${mesh_flags#* }")
 `+c.mesh+`zyre receive inbox &
-ZYRE_PORT=-1 ZYRE_ATTEMPT=2 ZYRE_FILE=inbox/fw.bin ZYRE_FILE_NAME=fw.bin ZYRE_FILE_SHA256=new ZYRE_PEER_MEMBER=laptop ./install-firmware
+ZYRE_PORT=-1 ZYRE_ATTEMPT=2 ZYRE_FILE=inbox/fw.bin ZYRE_FILE_NAME=fw.bin ZYRE_FILE_SHA256=new ZYRE_PEER_MEMBER=laptop ZYRE_PEER_KEY=k ./install-firmware
 `), "(?m)^"+want)
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,7 +41,8 @@ func TestADeviceFollowsItsRole(t *testing.T) {
 				f.setRoles("door", "stable")
 				f.setRoles("lamp", "beta")
 				gw := f.riggedRecorder("gw1")
-				lamp := f.riggedDevice("lamp", deviceOptions{})
+				var installs atomic.Int64
+				lamp := f.riggedDevice("lamp", deviceOptions{installed: func(string, bool) { installs.Add(1) }})
 				for _, role := range []string{"stable", "beta"} {
 					opt := selecting(role)
 					opt.Label = role
@@ -60,6 +62,11 @@ func TestADeviceFollowsItsRole(t *testing.T) {
 				}
 				expect("stable", "0", "stable")
 				expect("beta", "0", "stable", "beta")
+				check.Equal(t, "installs with both roles", installs.Load(), 9)
+				lamp.halt(lamp.Stop)
+				lamp.Start()
+				expect("beta", "0", "Beta", "stable")
+				check.Equal(t, "installs after a reboot", installs.Load(), 9)
 				lamp.halt(lamp.Stop)
 				expect("beta", "1", "stable")
 				lamp.Start()

@@ -7,6 +7,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -74,6 +75,32 @@ func TestTheNextVersionWaitsForTheCommand(t *testing.T) {
 	}
 }
 
+func TestADeviceThatIsInstallingAnotherFileWaitsForTheTrial(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		busy := (&device{cfg: zyre.Config{Name: "busy"}, command: slowly(time.Minute, nil)}).start(lan)
+		idle := (&device{cfg: zyre.Config{Name: "idle"}, command: slowly(2*time.Minute, nil)}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"busy"}})
+		gw.publish(t, "fw-1", "v1")
+		gw.run(5 * time.Second)
+		gw.Stop()
+		gw = startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"busy", "idle"}, Batch: 2, Wait: time.Second})
+		gw.publish(t, "fw-2", "v2")
+		gw.run(90 * time.Second)
+		busy.expectRuns(t, "v1")
+		idle.expectRuns(t, "v2")
+		gw.expectVerdicts(t, "CONFIRMED busy", "CONFIRMED idle")
+		gw.Stop()
+
+		// Without another candidate, it starts once its command has ended.
+		for _, name := range []string{"fw-3", "fw-4"} {
+			gw = startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"busy"}, Batch: 2, Wait: time.Second})
+			gw.publish(t, name, name)
+			gw.run(5 * time.Second)
+		}
+		gw.expectVerdicts(t, "CONFIRMED busy")
+	})
+}
+
 func TestABlockedVersionOutlastsItsPublisher(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := startConsumer(t, lan, false)
@@ -84,7 +111,7 @@ func TestABlockedVersionOutlastsItsPublisher(t *testing.T) {
 			gw.Stop()
 		}
 		answer := check.Must(ask(t.Context(), newProbe(lan), lamp, queryBody("run", fileWith("fw", "v2"))))
-		check.Equal(t, "the answers", strings.ReplaceAll(answer, `[{"index":0,"state":"waiting","blocked":true}]`+"\n", ""), `[{"index":0,"state":"ok"}]`)
+		check.Equal(t, "the answers", regexp.MustCompile(`.*"state":"waiting".*\n`).ReplaceAllString(answer, ""), `[{"index":0,"state":"ok"}]`)
 		lamp.expectRuns(t, "v1 v2")
 	})
 }

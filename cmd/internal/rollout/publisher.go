@@ -226,7 +226,11 @@ func (p *Publisher) offersTo(key curve.Key, files []engine.File) []*engine.Offer
 		return offers
 	}
 	member, _ := policy.Member(key)
-	audience := engine.Audience{For: access.Fold(words[i]), Roles: access.Fold(strings.Join(member.Roles, " "))}
+	var roles []string
+	for _, role := range member.Roles {
+		roles = append(roles, access.Fold(role))
+	}
+	audience := engine.Audience{For: access.Fold(words[i]), Roles: strings.Join(roles, " ")}
 	for _, offer := range offers {
 		if offer != nil {
 			offer.Audience = audience

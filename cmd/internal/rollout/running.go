@@ -65,6 +65,9 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 
 // markDisplaced sets engine.Update.Instead in the updates of a query about files.
 func (r *Receiver) markDisplaced(files []engine.File, updates []engine.Update) {
+	if !slices.ContainsFunc(updates, func(u engine.Update) bool { return u.State == engine.OK }) {
+		return
+	}
 	if version, _ := r.running(); version == "" {
 		return
 	}

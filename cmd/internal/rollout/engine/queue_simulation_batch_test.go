@@ -63,7 +63,7 @@ type member struct {
 func newFleet(w *world) *fleet {
 	f := &fleet{world: w, isBad: w.oneIn(2), disk: []byte("{}")}
 	f.cfg = TallyConfig{Wait: time.Minute, Stay: true, Batch: w.rng.IntN(4), MaxFailures: w.rng.IntN(3)}
-	f.cfg.Transfer = func(Identity, File) Result { return Result{State: OK} } // No device has another version.
+	f.cfg.Transfer = func(Identity, File) Result { return Result{State: OK} } // Devices that wait have the file.
 	f.cfg.MemberName = func(curve.Key) string { return "" }
 	for i := range 8 {
 		m := &member{simDevice: newSimDevice(w), forgets: w.oneIn(8), bricks: f.isBad && w.oneIn(3), hasFixedID: w.oneIn(3)}

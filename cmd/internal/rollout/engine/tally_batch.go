@@ -166,8 +166,12 @@ func (e *Tally) nextReceiver(d *expected, after time.Time) *receiver {
 }
 
 func (e *Tally) giveTurn(now time.Time, id string, r *receiver) {
-	e.releaseTurn(id)
 	turn := e.progress.Turns[id]
+	r.trialBegan = now
+	if turn.Running && !turn.Inherited {
+		r.trialBegan = e.trialBegan(id)
+	}
+	e.releaseTurn(id)
 	isReinstall := e.cfg.Reinstall && turn.isUntouched()
 	mayHaveFiles := turn.Obstacle != "" && turn.Failure != ""
 	if turn.Retry || isReinstall || mayHaveFiles { // the query restarts its command, which may reboot it before it answers
@@ -251,6 +255,10 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		e.releaseTurn(id)
 		r.hadTurn = false
 	default:
+		if isUnsent {
+			r.trialBegan = now
+			r.wasWaiting = r.counts[Waiting] > 0
+		}
 		turn = turn.running(r)
 		if r.counts[Failed] > 0 {
 			turn.Failure = r.failureText()

@@ -32,6 +32,7 @@ type receiver struct {
 
 	holdsTurn  bool // it is in Tally.holders
 	turnBegan  time.Time
+	trialBegan time.Time     // like turnBegan, but a reboot of the device does not renew it
 	retryDelay time.Duration // the last one of retryBackoff
 	attempt
 }
@@ -41,6 +42,7 @@ type attempt struct {
 	hadTurn     bool // it holds a turn, or has finished one
 	mayDownload bool // its turn has been stored
 	hasAnswered bool
+	wasWaiting  bool      // it had a result Waiting before it was sent anything
 	hasWorked   bool      // it has been sent a file, or its command has been queued
 	hasCopy     bool      // it has Installs.File, and has been connected ever since
 	isCounted   bool      // its last transfer counts as an install, but has no result yet

@@ -17,11 +17,7 @@ func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
 	atRisk := e.turns.failures
 	for _, other := range e.updating() {
 		turn, holder := e.progress.Turns[other], e.holders[other]
-		began := e.resumed
-		if holder != nil {
-			began = holder.turnBegan
-		}
-		switch age := now.Sub(began) - e.view.ConnectTime; {
+		switch age := now.Sub(e.trialBegan(other)) - e.view.ConnectTime; {
 		case other == id, turn.Inherited:
 		case !turn.Running: // Its query may start the command. If it does not answer, it has probably lost power.
 			if holder.peer.Kind == Runs && age < gatherTime {
@@ -37,16 +33,23 @@ func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
 	return atRisk > e.cfg.MaxFailures
 }
 
+// trialBegan returns since when a device in the batch has had no result, as far as this process knows.
+func (e *Tally) trialBegan(id string) time.Time {
+	if r := e.holders[id]; r != nil {
+		return r.trialBegan
+	}
+	return e.resumed
+}
+
 // isBusy reports whether r is still installing something else.
 func (r *receiver) isBusy() bool {
 	return slices.ContainsFunc(r.files, func(f File) bool { return r.results[f].Blocked })
 }
 
 // isStuck reports whether r has been offered the files, but cannot store them. A receiver of release 0.10.0 does not
-// set Result.Blocked, so it waits for its command although it has none of the files.
+// set Result.Blocked, so it shows that by waiting for its command before it has any of the files.
 func (e *Tally) isStuck(r *receiver, age time.Duration) bool {
 	hasArrived := func(f File) bool { return e.cfg.Transfer(r.peer.Identity, f).State == OK }
-	wasSent := e.progress.Installs[r.lasting].Count > 0
-	isBlocked := r.counts[Waiting] > 0 && age >= gatherTime && !wasSent && !slices.ContainsFunc(r.files, hasArrived)
+	isBlocked := r.wasWaiting && r.counts[Waiting] > 0 && age >= gatherTime && !slices.ContainsFunc(r.files, hasArrived)
 	return isBlocked || (r.counts[Refused] == len(r.files) && e.isBlameless(r))
 }

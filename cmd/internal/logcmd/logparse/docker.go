@@ -9,11 +9,8 @@ import (
 func (all fields) dockerEntry() (entry, bool) {
 	log := all.index([]string{"log"}, isText)
 	stream := all.index([]string{"stream"}, func(value any) bool { return value == "stdout" || value == "stderr" })
-	if log < 0 || stream < 0 {
+	if log < 0 || stream < 0 || all.has(messageKeys...) || all.has(levelKeys...) { // An application may use the same keys.
 		return entry{}, false
-	}
-	if all.has(messageKeys...) || all.has(levelKeys...) {
-		return entry{}, false // An application happens to use the same keys.
 	}
 	e := entry{text: strings.TrimRight(all[log].value.(string), "\r\n"), stream: all[stream].value.(string), isEnvelope: true}
 	e.fields = slices.Delete(all, log, log+1)

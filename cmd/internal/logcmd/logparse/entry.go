@@ -3,8 +3,8 @@ package logparse
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -46,20 +46,17 @@ func parseLine(line string) entry {
 	}
 	e.header = h
 	prefix := strings.TrimSpace(strings.TrimSuffix(shown, h.message))
+	e.isLogLine = e.level != noLevel
+	if prefix != "" && e.level == noLevel {
+		e.level, _ = plainLevel(shown)
+	}
 	if !ok {
 		level, isCertain := plainLevel(message)
-		if prefix != "" {
-			outer, _ := plainLevel(shown)
-			level = cmp.Or(outer, level)
-		}
 		return entry{level: cmp.Or(e.level, level), text: line, stream: plainStream, header: h, isLogLine: isCertain}
 	}
 	e.text = storable(e.text)
-	e.isLogLine = e.level != noLevel
 	if prefix != "" {
-		priority, _ := cutPriority(prefix)
-		e.level = cmp.Or(e.level, syslogLevel(priority))
-		e.fields = slices.Insert(e.fields, 0, field{"prefix", prefix})
+		e.fields = append(e.fields, field{"prefix", prefix}) // It comes last, so that the program's key keeps its name.
 	}
 	return e
 }
@@ -69,14 +66,9 @@ func (all fields) attrs(common map[string]any) (map[string]any, bool) {
 	if len(all) == 0 {
 		return common, true
 	}
-	// Collectors discard these keys, so they count as being in use.
-	attrs := make(map[string]any, len(common)+len(all)+2)
-	attrs[zrelog.AttrMember] = nil
-	attrs[zrelog.AttrPeerMember] = nil
+	attrs := make(map[string]any, len(common)+len(all))
 	maps.Copy(attrs, common)
-	all.addTo(attrs)
-	delete(attrs, zrelog.AttrMember)
-	delete(attrs, zrelog.AttrPeerMember)
+	all.addTo(attrs, zrelog.AttrMember, zrelog.AttrPeerMember) // Collectors discard these keys.
 	if isSmall(attrs) {
 		return attrs, true
 	}
@@ -109,5 +101,8 @@ func isSmall(attrs map[string]any) bool {
 // storable replaces the bytes that a record cannot contain. A reporter would do the same, but that could make the text
 // exceed its limit.
 func storable(text string) string {
-	return strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
+	if !utf8.ValidString(text) { // The check is much faster.
+		text = strings.ToValidUTF8(text, "\uFFFD")
+	}
+	return strings.ReplaceAll(text, "\x00", "\uFFFD")
 }

@@ -80,7 +80,11 @@ var structuredLines = []struct {
 	{`s=E ctx=a msg=b`, noLevel, "b", attrs{"s": "E", "ctx": "a"}},
 	{`{"error_severity":"FATAL","message":"PostgreSQL"}`, zrelog.Error, "PostgreSQL", nil},
 	{`{"error_severity":"LOG","message":"PostgreSQL"}`, zrelog.Info, "PostgreSQL", nil},
-	{`<3>msg=a prefix=b`, zrelog.Error, "a", attrs{"prefix": "<3>", "prefix_2": "b"}},
+	{`<3>msg=a prefix=b`, zrelog.Error, "a", attrs{"prefix": "b", "prefix_2": "<3>"}},
+	{`2026-03-01T10:00:00Z app.ERROR: {"msg":"a"}`, zrelog.Error, "a", attrs{"prefix": "2026-03-01T10:00:00Z app.ERROR:"}},
+	{`<3>level=info msg=a`, zrelog.Info, "a", attrs{"prefix": "<3>"}},
+	{"2026-03-01T10:00:00Z\tERROR\tlogin code=7 msg=a", zrelog.Error, wholeLine, nil},
+	{`2026-03-01T10:00:00Z|WARN|retry a=1 b=2`, zrelog.Warning, wholeLine, nil},
 	{`web-1  | a=1 b=2`, noLevel, wholeLine, attrs{"prefix": "web-1  |", "a": "1", "b": "2"}},
 	{`{"PRIORITY":null,"MESSAGE":"a"}`, noLevel, "a", attrs{"PRIORITY": nil}},
 }

@@ -84,16 +84,13 @@ func mongoLevel(value any) zrelog.Level {
 	return noLevel
 }
 
-// addTo adds the fields to attrs, and returns attrs. A key that is in use gets a suffix: _2, _3 and so on.
-func (all fields) addTo(attrs map[string]any) map[string]any {
+// addTo adds the fields to attrs, and returns attrs. A key that is in use or reserved gets a suffix, such as _2.
+func (all fields) addTo(attrs map[string]any, reserved ...string) map[string]any {
 	repeats := map[string]int{}
 	for _, f := range all {
 		key := storable(f.key)
 		name := key
-		for {
-			if _, isUsed := attrs[name]; !isUsed {
-				break
-			}
+		for _, isUsed := attrs[name]; isUsed || slices.Contains(reserved, name); _, isUsed = attrs[name] {
 			repeats[key]++
 			name = key + "_" + strconv.Itoa(repeats[key]+1)
 		}

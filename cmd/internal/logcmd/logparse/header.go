@@ -1,14 +1,11 @@
 package logparse
 
-import (
-	"strings"
-	"time"
-)
+import "strings"
 
 // A header is what Docker Compose, kubectl, a container runtime or syslog puts before a program's line.
 type header struct {
 	message string // the program's line, which is the whole line if it has no header
-	source  string // identifies the container or the process
+	source  string // identifies the container or the process, and the priority
 
 	stamped       string // the line from where its first timestamp would be
 	isRuntimeTime bool   // that timestamp is from Docker or CRI
@@ -34,12 +31,15 @@ func headerOf(line string) (h header) {
 		var fractionAndZone string
 		fractionAndZone, rest, _ = strings.Cut(rest[len(layout):], " ")
 		switch {
+		case strings.Trim(fractionAndZone, "0123456789.,:+-Z") != "": // A tab or a bar separates the program's columns.
+			return h
 		case hasAnyPrefix(rest, "stdout F", "stderr F", "stdout P", "stderr P"): // CRI
 			source = rest[:len("stdout")]
 			rest = strings.TrimPrefix(rest[len("stdout F"):], " ")
 			h.isRuntimeTime = true
 		case fractionLength(fractionAndZone) == len(".123456789"): // --timestamps of Docker and kubectl
-			source = "runtime"
+			source, rest = cutContainerName(rest) // Swarm puts the name after the time.
+			source += "runtime"
 			h.isRuntimeTime = true
 		case mayBeStructured(rest):
 			h.isRuntimeTime = layout == isoLayout
@@ -49,7 +49,7 @@ func headerOf(line string) (h header) {
 	}
 	// A header that identifies no source may well be the start of the program's own plain text.
 	if source != "" || mayBeStructured(rest) {
-		h.source += source
+		h.source += priority + source
 		h.message = rest
 	}
 	return h
@@ -100,15 +100,4 @@ func cutSyslogTag(text string) (source, rest string) {
 
 func mayBeStructured(text string) bool {
 	return strings.HasPrefix(text, "{") || firstWordHas(text, '=')
-}
-
-// stamp returns the first timestamp of the line if it is at its start, or else that of an access log.
-func (h header) stamp(now time.Time) time.Time {
-	if at := leadingTime(strings.TrimLeft(h.stamped, "[ "), now); !at.IsZero() {
-		return at
-	}
-	if client, _, isRequest := strings.Cut(h.message, `] "`); isRequest {
-		return leadingTime(client[strings.LastIndexByte(client, '[')+1:], now)
-	}
-	return time.Time{}
 }

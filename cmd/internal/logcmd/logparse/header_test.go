@@ -19,6 +19,7 @@ var headers = map[string]struct {
 	"Compose":              {"web-1  | ", 0, false, true},
 	"Swarm":                {"web.1.x7@gw | ", 0, false, true},
 	"Compose --timestamps": {"web_1  | 2026-03-01T10:00:00.000000000Z ", 10, true, true},
+	"Swarm --timestamps":   {"2026-03-01T10:00:00.000000000Z web.1.x7@gw    | ", 10, true, true},
 	"Compose and syslog":   {"mail-1  | Mar  1 10:00:00 gw smtpd[7]: ", 10, false, true},
 	"kubectl --prefix":     {"[pod/web-0/app] ", 0, false, true},
 	"kubectl --timestamps": {"2026-03-01T11:00:00.000000000+01:00 ", 10, true, true},
@@ -88,11 +89,36 @@ func TestLinesJoinOnlyWithinOneSource(t *testing.T) {
 		rfc5424 + "7 - - a\n" + rfc5424 + "7 - -    b":                  1,
 		rfc5424 + "7 - - a\n" + rfc5424 + "8 - -    b":                  2,
 		rfc5424 + "- - - a\n" + rfc5424 + "- - -    b":                  2,
+		"<30>" + syslog + "pump[7]: a\n<27>" + syslog + "pump[7]:   b":  2,
+		"<27>" + syslog + "pump[7]: a\n<27>" + syslog + "pump[7]:   b":  1,
 		cri + " aligned\n" + cri + " aligned":                           2,
 		"ERROR | a\njava.lang.Error: b\n\tat Main.main(Main.java:1)":    1,
 		"a-1  | Traceback (most recent call last):\nb-1  | KeyError: 1": 2,
 	} {
 		check.Equal(t, text, len(parseAll(strings.Split(text, "\n")...)), want)
+	}
+}
+
+func TestTimesOfFurtherLines(t *testing.T) {
+	const first, python = "Mar  1 10:00:00 gw pump[7]: started\n", " gw pump[7]: Traceback (most recent call last):"
+	for text, want := range map[string]string{ // the minute and the second of each record
+		first + "Mar  1 10:00:01" + python:                                            "00:00",
+		first + "Mar  1 10:00:02" + python:                                            "00:00 00:02",
+		first + "Mar  1 10:30:00 gw pump[7]:   indented":                              "00:00 30:00",
+		first + "no header":                                                           "00:00 00:00",
+		"a-1  | 2026-03-01 10:10:00 a\nb-1  | b\na-1  | panic: c":                     "10:00 none 10:00",
+		"a-1  | 2026-03-01 10:10:00 a\na-1  |   2026-03-01 10:20:00 quoted\na-1  | b": "10:00 10:00",
+		"2026-03-01 10:10:00 a\n  {\"time\":\"2026-03-01T10:20:00Z\"}":                "10:00",
+	} {
+		var got []string
+		for _, r := range parseStamped(strings.Split(text, "\n")...) {
+			if r.Stamp.IsZero() {
+				got = append(got, "none")
+			} else {
+				got = append(got, r.Stamp.Format("04:05"))
+			}
+		}
+		check.Equal(t, text, strings.Join(got, " "), want)
 	}
 }
 

@@ -11,14 +11,12 @@ import (
 // that is too deep for an attribute.
 const maxNesting = 1000
 
-// jsonFields decodes a line that is one JSON object. If it is not, jsonFields returns the fields before the error.
-// Unlike json.Unmarshal, it keeps duplicate keys and their order.
+// jsonFields decodes a line that starts with a brace. Unless it is one JSON object, jsonFields returns the fields
+// before the error. Unlike json.Unmarshal, it keeps duplicate keys and their order.
 func jsonFields(line string) (all fields, ok bool) {
 	text := bytes.NewBufferString(quoteNonFinite(line))
 	d := jsontext.NewDecoder(text, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-	if first, _ := d.ReadToken(); first.Kind() != jsontext.KindBeginObject {
-		return nil, false
-	}
+	_, _ = d.ReadToken() // It cannot fail on the opening brace.
 	all, ok = jsonObject(d)
 	return all, ok && len(bytes.TrimSpace(d.UnreadBuffer())) == 0 // d has read all of a bytes.Buffer at once.
 }
@@ -41,6 +39,7 @@ func quoteNonFinite(line string) string {
 
 // jsonObject reads what follows the opening brace of an object.
 func jsonObject(d *jsontext.Decoder) (all fields, ok bool) {
+	all = make(fields, 0, 8)
 	for {
 		token, err := d.ReadToken()
 		if token.Kind() != jsontext.KindString {
@@ -87,13 +86,13 @@ func jsonValue(d *jsontext.Decoder) (_ any, ok bool) {
 
 // numberValue converts a JSON number. An integer beyond 64 bits stays a string, so that it keeps its digits.
 func numberValue(text string) any {
+	if n, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, ".eE") {
+		return n
+	}
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n
 	}
 	if n, err := strconv.ParseUint(text, 10, 64); err == nil {
-		return n
-	}
-	if n, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, ".eE") {
 		return n
 	}
 	return text

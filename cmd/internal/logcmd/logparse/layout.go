@@ -1,6 +1,7 @@
 package logparse
 
 import (
+	"cmp"
 	"strings"
 	"time"
 )
@@ -23,6 +24,12 @@ var timeLayouts = []string{
 }
 
 var offsetLayouts = []string{"-07:00", "-0700", "-07", " -07:00", " -0700"}
+
+// zoneHours contains the offsets of common zones. It leaves out ambiguous names, such as CST and IST.
+var zoneHours = map[string]int{
+	"Z": 0, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3, "HKT": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11,
+	"EST": -5, "EDT": -4, "CDT": -5, "MST": -7, "MDT": -6, "PST": -8, "PDT": -7,
+}
 
 // layoutOf returns the first of the layouts whose shape text starts with, or "". It spares most lines the errors of
 // time.Parse, which are expensive.
@@ -61,28 +68,44 @@ func fractionLength(text string) int {
 }
 
 // leadingTime returns the timestamp that text starts with, or the zero time. now supplies a missing zone or year.
-func leadingTime(text string, now time.Time) time.Time {
+func leadingTime(text string, now time.Time) (_ time.Time, hasZone bool) {
 	layout := layoutOf(text, timeLayouts)
 	if layout == "" {
-		return time.Time{}
+		return time.Time{}, false
 	}
 	end := len(layout) + fractionLength(text[len(layout):])
-	suffix := layoutOf(text[end:], offsetLayouts)
-	zone := now.Location()
-	switch {
-	case hasAnyPrefix(text[end:], "Z", " Z ", " UTC", " GMT"):
-		zone = time.UTC
-	case hasAnyPrefix(text[end:], " AM ", " PM "):
-		suffix = " PM"
-	}
-	at, err := time.ParseInLocation(layout+suffix, text[:end+len(suffix)], zone)
+	suffix, zone := zoneOf(text[end:], now)
+	at, err := time.ParseInLocation(layout+suffix, text[:end+len(suffix)], cmp.Or(zone, now.Location()))
 	if err == nil && !strings.Contains(layout, "2006") {
 		at = inNearestYear(at, now)
 	}
 	if err != nil || at.Unix() <= 0 {
-		return time.Time{}
+		return time.Time{}, false
 	}
-	return at
+	for _, other := range [...]time.Time{at.Add(-time.Hour), at, at.Add(time.Hour)} {
+		if zone == nil && other.Hour() == at.Hour() && !other.After(now) {
+			at = other // When the clocks are set back, a local time occurs twice. The latest one so far applies.
+		}
+	}
+	return at, zone != nil
+}
+
+// zoneOf examines the text after a timestamp. It returns the layout of the part that belongs to the timestamp, and
+// the zone that applies unless that part has an offset. The zone is nil for local time.
+func zoneOf(text string, now time.Time) (layout string, zone *time.Location) {
+	name, _, _ := strings.Cut(strings.TrimPrefix(text, " "), " ")
+	hours, isKnown := zoneHours[strings.TrimSuffix(name, "]")]
+	switch layout = layoutOf(text, offsetLayouts); {
+	case layout != "", strings.HasPrefix(text, "Z"):
+		return layout, time.UTC
+	case hasAnyPrefix(text, " UTC", " GMT"):
+		return text[:len(" UTC")] + layoutOf(text[len(" UTC"):], offsetLayouts), time.UTC
+	case hasAnyPrefix(text, " AM ", " PM "):
+		return " PM", nil
+	case isKnown && name != now.Format("MST"): // In Manila, PST is local time.
+		return "", time.FixedZone("", hours*60*60)
+	}
+	return "", nil
 }
 
 // inNearestYear moves at from the year 0 to within half a year of now. It returns the zero time for a leap day that

@@ -3,6 +3,7 @@ package logparse
 import (
 	"testing"
 	"time"
+	_ "time/tzdata"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
@@ -31,6 +32,14 @@ func TestTimestampsOfPlainText(t *testing.T) {
 		"2026-03-01 09:00:00.25 +0100 CET m=+0.1 Go's String":              fraction,
 		"2026-03-01 08:00:00.250 UTC [7] LOG:  PostgreSQL":                 fraction,
 		"2026-03-01 10:00:00.250 EET [7] LOG:  a local name":               fraction,
+		"2026-03-01 10:00:00 CEST [7] LOG:  another zone":                  whole,
+		"[01-Mar-2026 03:00:00 EST] PHP":                                   whole,
+		"2026-03-01 10:00:00 CST is ambiguous":                             whole,
+		"2026-03-01 10:00:00 GET /":                                        whole,
+		"2026-03-01 10:00:00 Z-Wave":                                       whole,
+		"2026-03-01 08:00:00 Z":                                            whole,
+		"2026-03-01 09:00:00 GMT+0100":                                     whole,
+		"2026-03-01 05:00:00 UTC-03:00":                                    whole,
 		"2026-03-01 08:00:00 GMT":                                          whole,
 		"2026-03-01 10:00:00,250 INFO Python":                              fraction,
 		"2026-03-01 10:00:00, Info a comma":                                whole,
@@ -73,6 +82,24 @@ func TestTimestampsOfPlainText(t *testing.T) {
 		"last seen [01/Mar/2026:08:00:00 +0000]":                           none,
 	} {
 		check.Equal(t, line, stampOf(line, now), want)
+	}
+}
+
+func TestLocalTime(t *testing.T) {
+	for _, c := range []struct{ zone, now, line, want string }{
+		{"America/New_York", "2026-11-01 05:31:00", "Nov  1 01:30:00", "2026-11-01 05:30:00"}, // The hour is repeated.
+		{"America/New_York", "2026-11-01 06:31:00", "Nov  1 01:30:00", "2026-11-01 06:30:00"},
+		{"America/New_York", "2026-11-01 06:31:00", "2026-11-01 01:30:00 EDT", "2026-11-01 05:30:00"},
+		{"America/New_York", "2026-11-01 06:31:00", "2026-11-01T01:30:00-04:00", "2026-11-01 05:30:00"},
+		{"America/New_York", "2026-11-01 06:31:00", "Nov  1 00:30:00", "2026-11-01 04:30:00"},
+		{"Europe/Berlin", "2026-10-25 00:31:00", "Oct 25 02:30:00", "2026-10-25 00:30:00"},
+		{"Europe/Berlin", "2026-10-25 01:31:00", "Oct 25 02:30:00", "2026-10-25 01:30:00"},
+		{"Europe/Berlin", "2026-03-29 01:31:00", "Mar 29 01:30:00", "2026-03-29 00:30:00"}, // The next hour is skipped.
+		{"Europe/Berlin", "2026-12-31 23:31:00", "Jan  1 00:30:00", "2026-12-31 23:30:00"},
+		{"Asia/Manila", "2026-03-01 12:00:00", "2026-03-01 10:00:00 PST", "2026-03-01 02:00:00"},
+	} {
+		now := check.Must(time.Parse(time.DateTime, c.now)).In(check.Must(time.LoadLocation(c.zone)))
+		check.Equal(t, c.line+" at "+now.String(), stampOf(c.line, now), c.want)
 	}
 }
 

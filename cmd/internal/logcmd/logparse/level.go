@@ -40,17 +40,11 @@ func namedLevel(word string) zrelog.Level {
 // offsetLevel parses slog's notation for the levels between the named ones, such as WARN+2.
 func offsetLevel(word string) zrelog.Level {
 	var level slog.Level
-	switch {
-	case !hasAnyPrefix(word, "DEBUG", "INFO", "WARN", "ERROR") || level.UnmarshalText([]byte(word)) != nil:
+	if !hasAnyPrefix(word, "DEBUG", "INFO", "WARN", "ERROR") || level.UnmarshalText([]byte(word)) != nil {
 		return noLevel
-	case level >= slog.LevelError:
-		return zrelog.Error
-	case level >= slog.LevelWarn:
-		return zrelog.Warning
-	case level >= slog.LevelInfo:
-		return zrelog.Info
 	}
-	return zrelog.Debug
+	name, _, _ := strings.Cut(max(level, slog.LevelDebug).String(), "+")
+	return namedLevel(name)
 }
 
 // pinoLevel converts pino's levels, which range from 10 for trace to 60 for fatal.

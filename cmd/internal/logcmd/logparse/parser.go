@@ -76,6 +76,8 @@ func (p *Parser) Add(line string, now time.Time) {
 	}
 	if next.stream != p.stream {
 		p.switchTo(next.stream)
+	} else if next.stream != plainStream && next.Stamp.Sub(p.latest.Stamp) > maxStampGap {
+		p.Release() // It would not have waited for a line that was written this much later.
 	}
 	isConfirmed := !next.isStructured && p.state.isConfirmedBy(next.shown)
 	if !isConfirmed && p.mayWait(&next) {
@@ -110,7 +112,7 @@ func (p *Parser) parse(line string, now time.Time) (part, bool) {
 		}
 		e = p.unpack(&next)
 	}
-	next.Stamp = p.stamps.next(next.Stamp, now)
+	next.Stamp = p.stamps.next(next.stream, next.Stamp, now)
 	next.isStructured = e.stream == ""
 	next.shown = strings.TrimRight(next.shown[:min(len(next.shown), zrelog.MaxText)], " ")
 	return next, true
@@ -164,43 +166,39 @@ func (p *Parser) switchTo(stream string) {
 	p.latest.Level = resumed.level
 }
 
-func (p *Parser) relationOf(next *part) relation {
-	if next.isStructured {
-		return unrelated
-	}
-	return p.state.relationOf(next.shown)
-}
-
 // mayWait reports whether next is undecided, and there is room for it.
 func (p *Parser) mayWait(next *part) bool {
 	switch {
 	case !p.isHeld, next.isStructured, len(next.Text) > zrelog.MaxText:
 		return false
 	case len(p.undecided) == 0:
-		return p.relationOf(next) == undecided
+		return p.state.relationOf(next.shown) == undecided
 	}
 	// Only a message has several lines before its frame.
-	isInMessage := p.state == inMessage && (isIndented(next.shown) || p.relationOf(next) == undecided)
+	isInMessage := p.state == inMessage && (isIndented(next.shown) || p.state.relationOf(next.shown) == undecided)
 	return len(p.undecided) < maxUndecided && (isInMessage || next.shown == "")
 }
 
 // decide joins the undecided lines to the held record, or treats them as ordinary lines.
 func (p *Parser) decide(areJoined bool) {
+	add := p.place
+	if areJoined {
+		add = p.join
+	}
 	for i := range p.undecided {
-		if areJoined {
-			p.join(&p.undecided[i])
-		} else {
-			p.place(&p.undecided[i])
-		}
+		add(&p.undecided[i])
 	}
 	p.undecided = nil
 }
 
 func (p *Parser) place(next *part) {
-	switch r := p.relationOf(next); {
-	case r == continues, r == opens && p.isHeld:
+	r := unrelated
+	if !next.isStructured {
+		r = p.state.relationOf(next.shown)
+	}
+	if r == continues || r == opens && p.isHeld {
 		p.join(next)
-	default:
+	} else {
 		p.begin(next)
 	}
 }

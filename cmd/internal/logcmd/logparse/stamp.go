@@ -3,6 +3,7 @@ package logparse
 import (
 	"math"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -17,22 +18,25 @@ const (
 	maxStampChain = 10 * time.Second
 )
 
-// A stampChain passes the stamp of a line on to the following lines that have none.
+// A stampChain passes the stamp of a line on to the following lines of its stream that have none.
 type stampChain struct {
 	stamp    time.Time
+	stream   string
 	statedAt time.Time // when the line that states it was read
 	lastAt   time.Time // when the latest line was read
 }
 
 // next returns the stamp of a line that was read at now. stated is zero if the line has no time.
-func (c *stampChain) next(stated, now time.Time) time.Time {
+func (c *stampChain) next(stream string, stated, now time.Time) time.Time {
 	switch {
 	case stated.After(now):
 		c.stamp = time.Time{}
 	case !stated.IsZero():
 		c.stamp = stated
+		c.stream = stream
 		c.statedAt = now
-	case c.stamp.IsZero():
+	case stream != c.stream:
+		return time.Time{}
 	case now.Sub(c.lastAt) > maxStampGap, now.Sub(c.statedAt) > maxStampChain:
 		c.stamp = time.Time{}
 	}
@@ -46,31 +50,38 @@ func (c *stampChain) postpone(d time.Duration) {
 	c.lastAt = c.lastAt.Add(d)
 }
 
-// stamp returns the time that the line states, or the zero time. A field is more exact than a header of syslog.
+// stamp returns the time that the line states, or the zero time. A field is more exact than a header of syslog, and
+// one with a zone is more exact than one without.
 func (e *entry) stamp(now time.Time) (at time.Time) {
 	if !e.header.isRuntimeTime {
 		e.fields.index(timeKeys, func(value any) bool {
-			at = timeOf(value, now)
-			return !at.IsZero()
+			stated, hasZone := timeOf(value, now)
+			if hasZone || at.IsZero() {
+				at = stated
+			}
+			return hasZone
 		})
 	}
-	if at.IsZero() {
-		return e.header.stamp(now)
+	if at.IsZero() && (e.isLogLine || !isIndented(e.header.stamped)) { // Other indented lines are quoted text.
+		at, _ = leadingTime(strings.TrimLeft(e.header.stamped, "[ "), now)
+	}
+	if client, _, isRequest := strings.Cut(e.header.message, `] "`); isRequest && at.IsZero() { // an access log
+		at, _ = leadingTime(client[strings.LastIndexByte(client, '[')+1:], now)
 	}
 	return at
 }
 
 // timeOf converts a timestamp or a Unix time. It returns the zero time for anything else.
-func timeOf(value any, now time.Time) time.Time {
+func timeOf(value any, now time.Time) (at time.Time, hasZone bool) {
 	switch value := value.(type) {
 	case int64:
-		return unixTime(value, 0)
+		at = unixTime(value, 0)
 	case float64:
 		whole, fraction := math.Modf(value)
-		return unixTime(int64(whole), fraction).Round(time.Microsecond) // The rest is beyond its precision.
+		at = unixTime(int64(whole), fraction).Round(time.Microsecond) // The rest is beyond its precision.
 	case string:
-		if at := leadingTime(value, now); !at.IsZero() {
-			return at
+		if at, hasZone = leadingTime(value, now); !at.IsZero() {
+			return at, hasZone
 		}
 		if number, err := strconv.ParseFloat(value, 64); err == nil { // as in logfmt
 			return timeOf(number, now)
@@ -78,7 +89,7 @@ func timeOf(value any, now time.Time) time.Time {
 	case map[string]any:
 		return timeOf(value["$date"], now) // MongoDB
 	}
-	return time.Time{}
+	return at, !at.IsZero()
 }
 
 // unixTime converts a number of seconds, milliseconds, microseconds or nanoseconds. It accepts only the years

@@ -30,13 +30,10 @@ func nextToken(line string, offset int) token {
 
 // bracketedLength returns the length of the balanced brackets at the start of text, or 0.
 func bracketedLength(text string) int {
-	if text == "" {
+	if text == "" || strings.IndexByte(openingBrackets, text[0]) < 0 {
 		return 0
 	}
 	kind := strings.IndexByte(openingBrackets, text[0])
-	if kind < 0 {
-		return 0
-	}
 	depth := 0
 	for i := range min(len(text), maxPrefix) {
 		switch text[i] {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // recordColumns are the fields of a JSON record, in order.
@@ -18,18 +17,21 @@ var recordColumns = []string{
 // recordTable writes records as CSV (RFC 4180) with a header row. Text from nodes is escaped so
 // that spreadsheets and terminals do not interpret it.
 type recordTable struct {
-	w    *csv.Writer
-	head bool
-	row  []string
+	w   *csv.Writer
+	row []string
 }
 
-func newRecordTable(w io.Writer) *recordTable { return &recordTable{w: csv.NewWriter(w)} }
+// newRecordTable buffers the header, so that nothing is printed before the first flush.
+func newRecordTable(w io.Writer) *recordTable {
+	t := &recordTable{w: csv.NewWriter(w)}
+	_ = t.w.Write(recordColumns) // flush reports the error.
+	return t
+}
 
 func (t *recordTable) record(r *zrelog.Record) {
-	t.begin()
 	attrs := ""
 	if len(r.Attrs) > 0 {
-		attrs = string(store.AppendAttrs(nil, r.Attrs))
+		attrs = jsonText(r.Attrs)
 	}
 	t.row = append(t.row[:0], jsonTime(r.Time), jsonTime(r.Received), r.Level.String(), r.Event.String(), jsonID(r.Node), cell(r.Name),
 		jsonID(r.Peer), cell(r.Group), cell(r.Text), cell(attrs), strconv.FormatInt(r.Run, 10), strconv.FormatUint(r.Seq, 10),
@@ -39,15 +41,7 @@ func (t *recordTable) record(r *zrelog.Record) {
 
 func cell(s string) string { return usertext.Cell(usertext.Lines(s)) }
 
-func (t *recordTable) begin() {
-	if !t.head {
-		t.head = true
-		_ = t.w.Write(recordColumns)
-	}
-}
-
 func (t *recordTable) flush() error {
-	t.begin()
 	t.w.Flush()
 	return t.w.Error()
 }

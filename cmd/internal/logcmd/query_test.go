@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -114,6 +115,10 @@ func TestTailAcceptsCommonFormatsOfNames(t *testing.T) {
 func TestNumbersArePrintedWithoutAnExponent(t *testing.T) {
 	for want, number := range map[string]float64{"1234567.5": 1234567.5, "0.00002": 0.00002, "2000000": 2e6, "1e+300": 1e300} {
 		check.Equal(t, "the text", value(number), want)
+		check.Equal(t, "the text in a list", value([]any{number}), "["+want+"]")
+		var out strings.Builder
+		check.NoError(t, (&recordForm{csv: true}).printer(&out).page([]store.Entry{{Record: zrelog.Record{Attrs: map[string]any{"n": number}}}}))
+		check.Equal(t, "the CSV cell", check.Must(csv.NewReader(strings.NewReader(out.String())).ReadAll())[1][9], `{"n":`+want+"}")
 	}
 }
 

@@ -101,19 +101,22 @@ func attributes(r *zrelog.Record, pal console.Palette) string {
 
 // value formats an attribute value, quoting it if it would be ambiguous.
 func value(v any) string {
-	if _, isFloat := v.(float64); isFloat {
-		var f jsonFormatter // Unlike package fmt, it has an exponent only for extreme values.
-		f.value(v)
-		return string(f.line)
+	switch v := v.(type) {
+	case float64, []any: // Unlike package fmt, JSON has an exponent only for extreme values.
+		return console.Escape(jsonText(v))
+	case string:
+		if v == "" || strings.ContainsAny(v, " \t\n\"=") {
+			return strconv.Quote(v)
+		}
+		return console.Escape(v)
 	}
-	text, ok := v.(string)
-	if !ok {
-		return console.Escape(fmt.Sprint(v))
-	}
-	if text == "" || strings.ContainsAny(text, " \t\n\"=") {
-		return strconv.Quote(text)
-	}
-	return console.Escape(text)
+	return console.Escape(fmt.Sprint(v))
+}
+
+func jsonText(v any) string {
+	var f jsonFormatter
+	f.value(v)
+	return string(f.line)
 }
 
 // jsonRecord is a record as --json prints it.

@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/zrelog/jsonstring"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A jsonFormatter converts records to lines of JSON. It writes the same bytes as console.JSONLine does for a
@@ -26,13 +25,13 @@ func (f *jsonFormatter) format(r *zrelog.Record) []byte {
 	f.optionalTime(`,"received":`, r.Received)
 	f.text(`,"level":`, r.Level.String())
 	f.text(`,"event":`, r.Event.String())
-	f.id(`,"node":`, r.Node)
+	f.text(`,"node":`, jsonID(r.Node))
 	f.text(`,"name":`, r.Name)
 	if member := textOf(r, zrelog.AttrMember); member != "" {
 		f.text(`,"member":`, member)
 	}
 	if !r.Peer.IsZero() {
-		f.id(`,"peer":`, r.Peer)
+		f.text(`,"peer":`, r.Peer.String())
 	}
 	if r.Group != "" {
 		f.text(`,"group":`, r.Group)
@@ -66,14 +65,6 @@ func (f *jsonFormatter) add(s string) { f.line = append(f.line, s...) }
 
 func (f *jsonFormatter) text(prefix, s string) {
 	f.line = jsonstring.Append(append(f.line, prefix...), s)
-}
-
-func (f *jsonFormatter) id(prefix string, id zyre.ID) {
-	if id.IsZero() {
-		f.text(prefix, "")
-		return
-	}
-	f.text(prefix, id.String())
 }
 
 func (f *jsonFormatter) optionalTime(prefix string, t int64) {

@@ -43,7 +43,8 @@ type window struct {
 	returned store.Cursor // the last record that Around has returned
 }
 
-// NewReader returns a Reader for count records on each side of the matches of a search for events.
+// NewReader returns a Reader for count records on each side of the matches of a search for events. The count
+// must be from 1 to store.MaxLimit, and the caller must watch the pages of s for damage.
 func NewReader(s store.Store, count int, events []zrelog.Event) *Reader {
 	r := &Reader{store: s, count: count, events: WithoutStatus, windows: map[reporter]*window{}}
 	if slices.Contains(events, zrelog.Status) {
@@ -75,20 +76,20 @@ func (r *Reader) Around(ctx context.Context, match *store.Entry) (around []store
 		f.Events = r.events
 		f.After = match.Place
 		f.Limit = r.count
-		older, err := r.read(ctx, f)
+		older, err := r.store.Query(ctx, f)
 		if err != nil {
 			return nil, err
 		}
 		f.Oldest = true
-		f.Limit += min(w.matches, maxReadAhead)
-		newer, err := r.read(ctx, f)
+		f.Limit = min(r.count+min(w.matches, maxReadAhead), store.MaxLimit)
+		newer, err := r.store.Query(ctx, f)
 		if err != nil {
 			return nil, err
 		}
-		slices.Reverse(older)
-		w.entries = slices.Concat(older, own, newer)
-		w.isAtEnd = len(newer) < f.Limit
-		at = len(older)
+		slices.Reverse(older.Entries)
+		w.entries = slices.Concat(older.Entries, own, newer.Entries)
+		w.isAtEnd = !newer.More
+		at = len(older.Entries)
 	}
 	for _, e := range w.entries[max(at-r.count, 0):min(at+len(own)+r.count, len(w.entries))] {
 		if e.Place.Compare(w.returned) > 0 {
@@ -101,14 +102,4 @@ func (r *Reader) Around(ctx context.Context, match *store.Entry) (around []store
 	}
 	w.matches++
 	return around, nil
-}
-
-func (r *Reader) read(ctx context.Context, f store.Filter) (all []store.Entry, err error) {
-	for e, err := range store.All(ctx, r.store, f) {
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, e)
-	}
-	return all, nil
 }

@@ -81,9 +81,7 @@ func setAside(path string, log *slog.Logger) error {
 	if !gone || !pending(path) {
 		return nil
 	}
-	if path, err = disk.PrepareStore(path); err != nil {
-		return err
-	}
+	path = resolved(path)
 	aside := path + time.Now().UTC().Format("-20060102T150405.000-wal")
 	if err := os.Rename(path+"-wal", aside); err != nil {
 		return err
@@ -103,6 +101,9 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 		repairErr := rebuild(ctx, path, o.Logger, func() {}, func() {})
 		if repairErr == nil {
 			return newWriter(ctx, path, o)
+		}
+		if errors.Is(repairErr, context.Canceled) { // The next start rebuilds the log.
+			return nil, repairErr
 		}
 		warnOfRepair(o.Logger, path, repairErr)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,8 +16,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// repairInterval is the least time between two attempts to repair a log.
-const repairInterval = 10 * time.Minute
+// The pause before the next repair is ten times as long as the last one took, within these limits.
+const minRepairPause, maxRepairPause = 10 * time.Second, 10 * time.Minute
+
+// completeName is that of a rebuilt log in its directory, once nothing writes to the old one any more.
+const completeName = "complete"
 
 // isDamage reports whether SQLite has rejected a page.
 func isDamage(err error) bool {
@@ -34,7 +38,7 @@ func (s *Store) repairing(ctx context.Context, work func(isFirst bool) error) er
 
 func warnOfRepair(log *slog.Logger, path string, err error) {
 	if err != nil && !errors.Is(err, store.ErrForeign) && !errors.Is(err, context.Canceled) {
-		log.Warn("the log is damaged, and its records cannot be salvaged", "file", path, "err", err)
+		log.Warn("the log is damaged, and its intact records cannot be copied", "file", path, "err", err)
 	}
 }
 
@@ -43,9 +47,10 @@ func warnOfRepair(log *slog.Logger, path string, err error) {
 func (s *Store) repair(ctx context.Context) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed.Load() || time.Since(s.repaired) < repairInterval || s.w != nil && (s.opt.Existing || s.w.moved()) {
+	if s.closed.Load() || time.Now().Before(s.nextRepair) || s.w != nil && (s.opt.Existing || s.w.moved()) {
 		return nil
 	}
+	start := time.Now()
 	if s.opt.ReadOnly {
 		err = s.readCopy(ctx)
 	} else {
@@ -59,7 +64,7 @@ func (s *Store) repair(ctx context.Context) (err error) {
 		})
 	}
 	if !errors.Is(err, context.Canceled) {
-		s.repaired = time.Now()
+		s.nextRepair = time.Now().Add(min(max(10*time.Since(start), minRepairPause), maxRepairPause))
 	}
 	return err
 }
@@ -71,10 +76,9 @@ func (s *Store) readCopy(ctx context.Context) error {
 		return err
 	}
 	path := filepath.Join(dir, "log")
-	if err := salvage(ctx, s.path, s.readFlags, path); err != nil {
+	if err := salvage(ctx, s.path, s.readFlags, path, s.opt.Logger); err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}
-	s.opt.Logger.Warn("the log is damaged, so its intact records are read from a temporary copy", "file", s.path)
 	s.reading.Lock()
 	defer s.reading.Unlock()
 	s.copyDir = dir
@@ -84,29 +88,40 @@ func (s *Store) readCopy(ctx context.Context) error {
 // rebuild replaces the damaged log at path with a salvaged one, and sets it aside. It calls before and after around the
 // exchange.
 func rebuild(ctx context.Context, path string, log *slog.Logger, before, after func()) error {
-	path, err := disk.PrepareStore(path)
-	if err != nil {
-		return err
-	}
 	old, err := os.Stat(path)
 	if err != nil {
 		return err
 	}
+	dir := resolved(path) + formats.RescueSuffix
+	draft := filepath.Join(dir, "new")
+	err = cmp.Or(os.RemoveAll(dir), disk.Mkdir(disk.OS, dir, 0o700), createWithAccess(draft, disk.AccessOf(old)))
+	if err == nil {
+		err = salvage(ctx, path, "", draft, log)
+	}
+	if err == nil {
+		before()
+		defer after()
+		err = cmp.Or(os.Rename(draft, filepath.Join(dir, completeName)), disk.FlushName(draft))
+	}
+	return cmp.Or(err, finishRebuild(path, log))
+}
+
+// finishRebuild sets the log at path aside if it has a complete replacement, even after a crash, and deletes any draft.
+func finishRebuild(path string, log *slog.Logger) error {
+	path = resolved(path)
 	dir := path + formats.RescueSuffix
-	fresh := filepath.Join(dir, "new")
-	defer func() { _ = os.RemoveAll(dir) }() // If it remains, the next attempt removes it.
-	if err := cmp.Or(os.RemoveAll(dir), disk.Mkdir(disk.OS, dir, 0o700), createWithAccess(fresh, disk.AccessOf(old))); err != nil {
-		return err
+	complete := filepath.Join(dir, completeName)
+	if _, err := os.Lstat(complete); err == nil {
+		aside, err := disk.SetAside(disk.OS, path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The old log stays in use, which outdates the new one.
+			return errors.Join(err, os.RemoveAll(dir))
+		}
+		if err := cmp.Or(os.Rename(complete, path), disk.FlushName(path)); err != nil {
+			return err
+		}
+		log.Warn("the log was damaged, and has been rebuilt from its intact records: you can delete the copy",
+			"file", path, "copy", cmp.Or(aside, path+disk.AsideSuffix))
 	}
-	if err := salvage(ctx, path, "", fresh); err != nil {
-		return err
-	}
-	before()
-	defer after()
-	aside, err := disk.SetAside(disk.OS, path)
-	if err != nil {
-		return err
-	}
-	log.Warn("the log was damaged, and has been rebuilt from its intact records: you can delete the copy", "file", path, "copy", aside)
-	return cmp.Or(os.Rename(fresh, path), disk.FlushName(path))
+	_ = os.RemoveAll(dir) // If it remains, the next attempt removes it.
+	return nil
 }

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"encoding/binary"
 	"errors"
 	"io"
+	"log/slog"
 	"maps"
 	"math"
 	"os"
@@ -33,21 +35,15 @@ type salvager struct {
 
 	nodes   map[int64]zre.ID
 	groups  map[int64]string
-	sources map[int64]salvagedSource
-	leaves  map[int64]uint32 // the pages with records, by the ID of one row
-	lastID  int64            // the highest ID of a block
+	sources map[int64]tables.Source
+	lasts   map[int64]int64  // the last sequence number of each source
+	leaves  map[int64]uint32 // the pages with records, by the ID of their last row
 
 	records []zrelog.Record // not yet stored
 	places  []store.Cursor  // one for each of them
 	size    int             // their size
 	copied  map[kindMinute]int64
 	lost    []block.Block
-}
-
-type salvagedSource struct {
-	tables.Source
-
-	last int64
 }
 
 type kindMinute struct {
@@ -65,10 +61,10 @@ const (
 
 // salvage copies the damaged log at path to the empty file at to. Records keep their places, and those that are lost are
 // represented by damaged blocks. It ignores the deadline of ctx, because the next attempt would start over.
-func salvage(ctx context.Context, path, readFlags, to string) error {
+func salvage(ctx context.Context, path, readFlags, to string, log *slog.Logger) error {
 	s := &salvager{
-		nodes: map[int64]zre.ID{}, groups: map[int64]string{}, sources: map[int64]salvagedSource{},
-		leaves: map[int64]uint32{}, copied: map[kindMinute]int64{},
+		nodes: map[int64]zre.ID{}, groups: map[int64]string{}, sources: map[int64]tables.Source{},
+		lasts: map[int64]int64{}, leaves: map[int64]uint32{}, copied: map[kindMinute]int64{},
 	}
 	// With writable_schema, SQLite accepts a file that is too short, or has an incomplete schema. The driver sorts
 	// the pragmas, and the prefix puts it before the one that reads the schema.
@@ -122,15 +118,20 @@ func salvage(ctx context.Context, path, readFlags, to string) error {
 		}
 		return page
 	}
+	if header := s.pages(1); id == applicationID && header != nil { // The pages beyond the end of the file are damaged too.
+		const pageCountAt = 28
+		s.invalid += int(max(binary.BigEndian.Uint32(header[pageCountAt:]), s.last) - s.last)
+	}
 	s.survey(ctx)
 	if s.err != nil || id != applicationID && (len(s.leaves) == 0 || len(s.nodes) == 0) {
 		return cmp.Or(s.err, store.ErrForeign)
 	}
-	fresh, err := Open(ctx, to, Options{})
+	log.Warn("the log is damaged: making a temporary copy of its intact records", "file", path, "copy", to)
+	fresh, err := Open(ctx, to, Options{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}
-	return cmp.Or(s.copyTo(ctx, fresh), s.err, fresh.Close())
+	return cmp.Or(s.copyTo(ctx, fresh, log), s.err, fresh.Close())
 }
 
 // survey reads the names, and finds the pages with records.
@@ -140,15 +141,14 @@ func (s *salvager) survey(ctx context.Context) {
 		for _, row := range s.pages.Rows(page) {
 			switch {
 			case row.Types == blockTypes:
-				s.lastID = max(s.lastID, row.ID)
 				key = row.ID
 			case strings.HasPrefix(row.Types, rowTypes):
 				key = row.ID - math.MaxInt64 // They have arrived before all blocks.
 			case strings.HasPrefix(row.Types, nodeTypes) && len(row.Bytes[1]) == len(zre.ID{}):
 				s.nodes[row.ID] = zre.ID(row.Bytes[1])
 			case strings.HasPrefix(row.Types, sourceTypes):
-				source := tables.Source{Node: row.Numbers[1], Name: string(row.Bytes[2]), Run: row.Numbers[3]}
-				s.sources[row.ID] = salvagedSource{source, append(row.Numbers, 0)[4]}
+				s.sources[row.ID] = tables.Source{Node: row.Numbers[1], Name: string(row.Bytes[2]), Run: row.Numbers[3]}
+				s.lasts[row.ID] = append(row.Numbers, 0)[4]
 			case row.Types == "nt", row.Types == "nti":
 				s.groups[row.ID] = string(row.Bytes[1])
 			}
@@ -163,32 +163,32 @@ func (s *salvager) survey(ctx context.Context) {
 	s.try(ctx, "SELECT id, uuid FROM nodes INDEXED BY sqlite_autoindex_nodes_1 ORDER BY uuid", func() { s.nodes[id] = node }, &id, s.old.ID(&node))
 	s.try(ctx, "SELECT id, name FROM groups INDEXED BY sqlite_autoindex_groups_1 ORDER BY name", func() { s.groups[id] = from.Name }, &id, &from.Name)
 	s.try(ctx, "SELECT id, node, run, name FROM sources INDEXED BY sqlite_autoindex_sources_1 ORDER BY node",
-		func() { s.sources[id] = salvagedSource{from, s.sources[id].last} }, &id, &from.Node, &from.Run, &from.Name)
+		func() { s.sources[id] = from }, &id, &from.Node, &from.Run, &from.Name)
 }
 
 // try scans the rows of a query into columns, as far as they can be read, and reports whether that is all.
 func (s *salvager) try(ctx context.Context, query string, see func(), columns ...any) bool {
-	err := s.old.Each(ctx, query, nil, func(row tables.Row) error {
+	return s.old.Each(ctx, query, nil, func(row tables.Row) error {
 		err := row.Scan(columns...)
 		if err == nil {
 			see()
 		}
 		return err
-	})
-	return err == nil
+	}) == nil
 }
 
-func (s *salvager) copyTo(ctx context.Context, fresh *Store) error {
-	fresh.w.firstID += s.lastID // A removal that is under way must not take new blocks for those that it knows.
+func (s *salvager) copyTo(ctx context.Context, fresh *Store, log *slog.Logger) error {
+	keys := slices.Sorted(maps.Keys(s.leaves))
+	fresh.w.firstID += slices.Max(append(keys, 0)) // A removal that is under way must not take new blocks for those that it knows.
 	var positions []position
 	for _, id := range slices.Sorted(maps.Keys(s.sources)) {
 		from := s.sources[id]
-		positions = append(positions, position{s.nodes[from.Node], from.Name, from.Run, from.last})
+		positions = append(positions, position{s.nodes[from.Node], from.Name, from.Run, s.lasts[id]})
 	}
 	if err := fresh.write(ctx, func(ctx context.Context, w *writer) error { return w.addPositions(ctx, positions) }); err != nil {
 		return err
 	}
-	for i, key := range slices.Sorted(maps.Keys(s.leaves)) {
+	for i, key := range keys {
 		for _, row := range s.pages.Rows(s.pages(s.leaves[key])) {
 			s.addRow(&row)
 		}
@@ -203,6 +203,9 @@ func (s *salvager) copyTo(ctx context.Context, fresh *Store) error {
 		s.size = 0
 	}
 	s.findMissing(ctx)
+	if s.lost != nil && s.err == nil {
+		log.Warn(`some records are lost: "zyre log export" reports which`)
+	}
 	return fresh.write(ctx, func(ctx context.Context, w *writer) error {
 		ids, err := w.nextIDs(ctx)
 		if err != nil {

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -67,7 +68,7 @@ type Store struct {
 	inherited  []position // kept until a moved file has a successor; guarded by mu
 	reserved   int64      // bytes in the reserve; guarded by mu
 	pruneSpace int64      // bytes that Prune needs; guarded by mu
-	repaired   time.Time  // when a repair was last attempted; guarded by mu
+	nextRepair time.Time  // none is attempted earlier; guarded by mu
 	copyDir    string     // contains the copy that a reader has salvaged; guarded by mu
 
 	// reading is read-locked by each query, and write-locked while the file is replaced. Lock
@@ -154,13 +155,15 @@ func (s *Store) openReaders(source string) (err error) {
 	return err
 }
 
+// resolved follows symbolic links, as SQLite does. If that fails, so does the next access to the file.
+func resolved(path string) string {
+	target, _ := disk.PrepareStore(path)
+	return cmp.Or(target, path)
+}
+
 // pending reports whether the WAL file contains commits. Readers leave an empty one behind.
 func pending(path string) bool {
-	path, err := disk.PrepareStore(path) // SQLite follows symbolic links too
-	if err != nil {
-		return false
-	}
-	wal, err := os.Stat(path + "-wal")
+	wal, err := os.Stat(resolved(path) + "-wal")
 	return err == nil && wal.Size() > 0
 }
 

@@ -3,7 +3,7 @@ package sqlite
 import (
 	"context"
 	"database/sql"
-	"fmt"
+	"encoding/json/v2"
 
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -101,12 +101,6 @@ func (r reader) Each(ctx context.Context, text string, args []any, see func(tabl
 
 // jsonList returns numbers as an argument of json_each.
 func jsonList(numbers []int64) string {
-	list := []byte{'['}
-	for i, n := range numbers {
-		if i > 0 {
-			list = append(list, ',')
-		}
-		list = fmt.Append(list, n)
-	}
-	return string(append(list, ']'))
+	list, _ := json.Marshal(numbers) // It cannot fail.
+	return string(list)
 }

@@ -40,6 +40,9 @@ func newWriter(ctx context.Context, path string, o Options) (w *writer, err erro
 	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, damaged: map[int64]bool{}, firstID: slots, log: o.Logger}
 	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
+		if err := finishRebuild(path, o.Logger); err != nil {
+			return nil, err
+		}
 		if _, err := disk.PrepareDatabase(path); err != nil {
 			return nil, err
 		}

@@ -107,8 +107,8 @@ func (b *board) expect(firmware, result string) {
 	}
 	b.cut = 0
 	b.settle()
-	if b.read("booted") != slot || b.read(slot+".left") != "3" || b.read("flushed") != "" {
-		b.Fatalf("the next boot does not commit %s, or finds a marker. The steps:\n%s", firmware, b.read("steps"))
+	if b.read("booted") != slot || b.read(slot+".left") != "3" || len(strings.Fields(b.read("flushed"))) > 2 {
+		b.Fatalf("the next boot does not commit %s, or finds the marker of a flash. The steps:\n%s", firmware, b.read("steps"))
 	}
 }
 
@@ -205,6 +205,37 @@ func TestInstallFirmwareKeepsAFallback(t *testing.T) {
 	b.run("./attempt")
 	b.settle()
 	b.expect("old", "1")
+}
+
+// TestInstallFirmwareRollsBack offers the running firmware after another one has failed.
+func TestInstallFirmwareRollsBack(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	// The other slot is still selected, because the device did not reboot.
+	b := newBoard(t, "old", 0)
+	b.write("flushed", "offline A 1 did not start")
+	b.powerOn()
+	b.write("B", "offline", "B.left", "3", "primary", "B")
+	b.run("./attempt")
+	b.settle()
+	if b.read("result") != "0" || b.read("booted") != "A" || b.read("B.left") != "0" {
+		t.Errorf("the result is %q, and slot %s runs after these steps:\n%s", b.read("result"), b.read("booted"), b.read("steps"))
+	}
+
+	// The first attempt has lost power, and the gateway is off. The other slot has rejected firmware.
+	b = newBoard(t, "offline", 0)
+	b.write("A", "offline", "B", "hangs", "flushed", "-", "attempts", "")
+	b.settle()
+	b.expect("offline", "0")
+}
+
+func TestInstallFirmwareRejectsAnotherImageThanTheOfferedOne(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	b := newBoard(t, "good", 0)
+	b.write("flushed", "good A 0 did not start", "B", "older", "B.left", "3", "primary", "B", "attempts", "")
+	b.settle()
+	b.expect("old", "1 install-firmware: the device has fallen back, because the new firmware was not the offered one")
 }
 
 // TestInstallFirmwareRetries has the marker of an install whose last attempt was canceled.

@@ -31,7 +31,7 @@ var emptyFlags = map[emptyResult]string{
 	turnsOff:    "chat:state chat:inbox chat:cluster chat:known",
 	admission:   "roster cert allow secret-file",
 	usageError: `adopt advertise against against-curve as attr autostart batch bind box broker buffer buffer-size carol check client-id cluster
-		compare connect contest count cpu-profile creds dir drain duration env evasive event every exclude expect expired expires export
+		compare connect contest context count cpu-profile creds dir drain duration env evasive event every exclude expect expired expires export
 		fatal-exit faults file flush for from gossip-bind gossip-connect group header hosts html http http-host http-token-file hub
 		id-file idle import import-retained inbox include inject interface interval joblog jobs junit junit-from keep kind known lanes
 		level limit link links listen log-level log-listen map max-failures max-file max-inbox max-size max-upload metrics nats nkey node

@@ -204,7 +204,7 @@ expect_running() {
 		[ "$(<"$name/etc/firmware-version")" = "$1" ] || fail "$name does not run $1"
 		[ "$(<"$board/$(<"$board/booted")")" = 3 ] || fail "$name has not committed $1"
 		cmp -s "$board/booted" "$board/primary" || [ "$(<"$board/$(<"$board/primary")")" = 0 ] || fail "$name would leave $1"
-		[ ! -e "$name/lib/zyre/install-firmware.state" ] || [ ! -e "$name/bin/install-firmware" ] || fail "$name is still installing"
+		! grep -qs '^[^ ]* [^ ]* .' "$name/lib/zyre/install-firmware.state" || [ ! -e "$name/bin/install-firmware" ] || fail "$name is still installing"
 	done
 	grep -H 'power cut' ./*/opt/board/history || true
 }

@@ -225,8 +225,8 @@ func (e *Tally) followTurn(now time.Time, id string) {
 	mayStart := r != nil && mayContinue && r.isResponsive()
 	isUnsent := !turn.Running || turn.Inherited
 	switch {
-	case turn.Inherited && isOverdue && isSilent:
-		e.setTurn(id, Turn{}) // The earlier version is to blame, so this is not a failure.
+	case isOverdue && isSilent && (turn.Inherited || e.devices.byID[id] == nil):
+		e.setTurn(id, Turn{}) // Another version is to blame, or it has lost its role, so this is not a failure.
 		e.releaseTurn(id)
 		if r != nil {
 			r.hadTurn = false

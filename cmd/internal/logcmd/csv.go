@@ -16,10 +16,7 @@ var recordColumns = []string{
 
 // recordTable writes records as CSV (RFC 4180) with a header row. Text from nodes is escaped so
 // that spreadsheets and terminals do not interpret it.
-type recordTable struct {
-	w   *csv.Writer
-	row []string
-}
+type recordTable struct{ w *csv.Writer }
 
 // newRecordTable buffers the header, so that nothing is printed before the first flush.
 func newRecordTable(w io.Writer) *recordTable {
@@ -33,10 +30,12 @@ func (t *recordTable) record(r *zrelog.Record) {
 	if len(r.Attrs) > 0 {
 		attrs = jsonText(r.Attrs)
 	}
-	t.row = append(t.row[:0], jsonTime(r.Time), jsonTime(r.Received), r.Level.String(), r.Event.String(), jsonID(r.Node), cell(r.Name),
+	row := []string{
+		jsonTime(r.Time), jsonTime(r.Received), r.Level.String(), r.Event.String(), jsonID(r.Node), cell(r.Name),
 		jsonID(r.Peer), cell(r.Group), cell(r.Text), cell(attrs), strconv.FormatInt(r.Run, 10), strconv.FormatUint(r.Seq, 10),
-		strconv.FormatBool(r.Replayed), strconv.FormatBool(r.Cut))
-	_ = t.w.Write(t.row) // flush reports the error.
+		strconv.FormatBool(r.Replayed), strconv.FormatBool(r.Cut),
+	}
+	_ = t.w.Write(row) // flush reports the error.
 }
 
 func cell(s string) string { return usertext.Cell(usertext.Lines(s)) }

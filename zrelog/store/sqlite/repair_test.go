@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -125,4 +126,21 @@ func TestAFailedRepairIsSoonRetried(t *testing.T) {
 	s.nextRepair = s.nextRepair.Add(-maxRepairPause / 2)
 	check.NoError(t, s.repair(t.Context()))
 	check.Equal(t, "the place of the copy after it", filepath.Dir(s.copyDir), dir)
+}
+
+func TestAReaderWarnsOfARebuild(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot rename an open file")
+	}
+	t.Parallel()
+	path := minuteLog(t, 1)
+	for _, isRebuilt := range []bool{false, true} {
+		var log strings.Builder
+		reader := check.Must(Open(t.Context(), path, Options{ReadOnly: true, Logger: slog.New(slog.NewTextHandler(&log, nil))}))
+		if isRebuilt {
+			check.NoError(t, rebuild(t.Context(), path, slog.New(slog.DiscardHandler), func() {}, func() {}))
+		}
+		check.NoError(t, reader.Close())
+		check.Equal(t, "whether it has warned", strings.Contains(log.String(), "newest records may be missing"), isRebuilt)
+	}
 }

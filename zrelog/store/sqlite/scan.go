@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"sync"
@@ -97,11 +98,7 @@ func (s *scan) readAll(ctx context.Context, sources []source) error {
 			return nil
 		}
 		previous = start
-		if s.compare(start, begin) < 0 {
-			lead--
-		} else {
-			lead++
-		}
+		lead += cmp.Or(s.compare(start, begin), 1)
 		p, err := next.read(ctx)
 		if err != nil {
 			return err

@@ -53,6 +53,7 @@ type Options struct {
 type Store struct {
 	path    string
 	opt     Options
+	opened  os.FileInfo // nil if Open has created the file
 	closed  atomic.Bool
 	wasFull atomic.Bool // the disk was full since Prune last removed records
 
@@ -95,7 +96,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 			_ = s.Close()
 		}
 	}()
-	_, err = os.Stat(path)
+	s.opened, err = os.Stat(path)
 	if err = disk.Explain(path, err); err != nil && (o.Existing || o.ReadOnly) {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, store.ErrMissing
@@ -199,6 +200,9 @@ func (s *Store) Close() error {
 	var err error
 	if s.read != nil {
 		s.finishMove()
+		if s.opt.ReadOnly && disk.StoreMoved(s.path, s.opened) {
+			s.opt.Logger.Warn("the log was moved or rebuilt while it was read, so its newest records may be missing", "file", s.path)
+		}
 		err = errors.Join(s.read.Close(), os.RemoveAll(s.copyDir))
 	}
 	if s.w != nil {

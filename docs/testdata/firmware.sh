@@ -233,7 +233,7 @@ bad() {
 
 survive_bad_firmware() {
 	set_up current 1 2 3 4 5 6
-	for version in 1.{1,2,3} 2-{crashes,offline,hangs}; do build "$version" current; done
+	for version in 1.{1,2,3,4} 2-{crashes,offline,hangs}; do build "$version" current; done
 	build 2-forged current thief
 
 	offer 1.0
@@ -247,6 +247,7 @@ survive_bad_firmware() {
 	bad 1.2 "did not finish the install" 2-hangs
 	bad 1.2 "signature verification failed" 2-forged
 	good 1.3 13 14 15 16 17 18
+	good 1.4 19 20 21 22 23 24
 	[ -s 6/opt/board/cut ] || fail "an install has more steps than there were power cuts"
 
 	for count in 2 3 4 5; do # more boots than the bootloader allows a slot that is not marked as good
@@ -254,8 +255,8 @@ survive_bad_firmware() {
 		await "(booted.*){$count}" cat 6/opt/board/history >/dev/null
 		await 3 cat "6/opt/board/$(<6/opt/board/booted)" >/dev/null
 	done
-	summary '1\.3 +6 +6 ok'
-	expect_running 1.3
+	summary '1\.4 +6 +6 ok'
+	expect_running 1.4
 }
 
 upgrade() {

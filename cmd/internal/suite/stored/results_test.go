@@ -47,8 +47,10 @@ var (
 		}
 		refuses.check(c, s)
 	}}
-	startsAgain = result{"reports the damage, keeps the original, and continues with a new file", func(c *cell, s *session) {
-		c.wantData(s, `"text":"again"`)
+	salvages = result{"reports the damage, keeps the original, stores new records, and tells readers of the loss", func(c *cell, s *session) {
+		if !s.shows(`"text":"again"`) || !s.shows(`some records between .* cannot be read`) || !strings.Contains(s.failure, "log export") {
+			c.t.Errorf("new records are missing, or only the export should fail: %s", s.failure)
+		}
 		c.wantReport(s, "")
 		c.wantCopy()
 	}}

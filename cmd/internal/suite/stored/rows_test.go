@@ -38,7 +38,7 @@ func allRows() []*row { return slices.Concat(storeRows, keyRows, fileRows, chatR
 var storeRows = []*row{
 	{
 		name: "SQLite log", scene: logScene, file: "d/log.db", all: `line-400\b`, part: "line-100", upgrade: newerDatabase,
-		policy: recovered, except: results{truncated: refuses, zeroTailed: startsAgain}, // The zeros reach the schema of so small a log.
+		policy: recovered, except: results{truncated: salvages, zeroTailed: salvages},
 	},
 	{
 		name: "lock", scene: logScene, file: "d/log.db.lock", all: `line-400\b`,

@@ -3,7 +3,7 @@
 # These packages have no hot paths, or spend their time in system calls, so inlining there only takes space.
 cold=(
 	./cmd/... ./content ./filemq/memstore ./roster/... ./lease/... ./letters/... ./gossip
-	./internal/{letters/...,roster/...,base/{disk,text}/...,content/{fileguard,filestore,mounts,tree},link/netif,node/leaves}
+	./internal/{lease/...,letters/...,roster/...,base/{disk,text}/...,content/{fileguard,filestore,mounts,tree,verdict},link/netif,node/leaves}
 	./internal/{zyre/{diagnosis,discovery/...},zrelog/{jsonstring,logwords}}
 	encoding/xml regexp/syntax text/template/... github.com/spf13/... golang.org/x/text/{language,internal/language/...}
 )

@@ -5,6 +5,7 @@ package releases
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -133,17 +134,18 @@ func (f *fleet) boot(name string) {
 	f.receivers[name] = device.startUnit(f.guide, "zyre-receive")
 }
 
-// reboot waits until the install commands of the devices ask for a reboot, and performs it.
+// reboot reboots each of the devices when its install command asks for that. The first one may have to finish alone.
 func (f *fleet) reboot(names ...string) {
 	f.Helper()
-	var receivers []*unit
-	for _, name := range names {
-		zyretest.Wait(f.T, func() bool { return os.Remove(f.hosts[name].path("reboot")) == nil }, "%s does not install the firmware", name)
-		receivers = append(receivers, f.receivers[name])
-	}
-	stop(receivers...)
-	for _, name := range names {
-		f.boot(name)
+	for len(names) > 0 {
+		var i int
+		zyretest.Wait(f.T, func() bool {
+			i = slices.IndexFunc(names, func(name string) bool { return os.Remove(f.hosts[name].path("reboot")) == nil })
+			return i >= 0
+		}, "none of %s installs the firmware", names)
+		stop(f.receivers[names[i]])
+		f.boot(names[i])
+		names = slices.Concat(names[:i], names[i+1:])
 	}
 }
 

@@ -134,7 +134,9 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
 	if err := b.start(nc); err != nil {
-		_ = b.Close(clock.Canceled(ctx)) // Nothing is in flight, and err is more informative.
+		ended, end := context.WithCancel(ctx)
+		end()
+		_ = b.Close(ended) // Nothing is in flight, and err is more informative.
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
 	hooks.LayersOf(node).Add(b.layer)
@@ -187,7 +189,7 @@ func (b *Bridge) do(f func(now mono.Time)) {
 		return
 	}
 	now := clock.MonoSinceBoot()
-	b.engine.Shouts.Behind(now, len(b.fromServer) > maxBehind)
+	b.engine.Behind(now, len(b.fromServer) > maxBehind)
 	f(now)
 	b.perform(b.engine.Effects())
 	b.alarm.Set(now, b.engine.Next())
@@ -217,7 +219,7 @@ func (b *Bridge) tick() {
 		b.followMesh()
 		b.engine.Tick(now)
 		if carrying, loaded := b.uplink.check(now); carrying {
-			b.engine.Shouts.Carrying(now, loaded)
+			b.engine.Carrying(now, loaded)
 		}
 		if b.session != nil && b.session.failed() != nil {
 			clock.Wake(b.changed)
@@ -230,5 +232,5 @@ func (b *Bridge) tick() {
 func (b *Bridge) Acting() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ctx.Err() == nil && b.engine.Shouts.Acting()
+	return b.ctx.Err() == nil && b.engine.Acting()
 }

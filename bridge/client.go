@@ -120,7 +120,7 @@ func (b *Bridge) clientError(err error) {
 	}
 	b.notice(calls.Warn, "NATS reports an error", "err", err)
 	if errors.Is(err, nats.ErrSlowConsumer) {
-		b.do(func(now mono.Time) { b.engine.Shouts.Missed(now) })
+		b.do(func(now mono.Time) { b.engine.Missed(now) })
 	}
 	_, quoted, _ := strings.Cut(err.Error(), "Publish to ")
 	if subject, malformed := strconv.Unquote(quoted); malformed == nil && errors.Is(err, nats.ErrPermissionViolation) {

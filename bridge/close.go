@@ -71,10 +71,12 @@ func (b *Bridge) closeLeaving(ctx context.Context, groups []string) error {
 
 // closesInTime waits up to releaseTimeout for a channel to be closed, and reports whether it was.
 func closesInTime(done <-chan struct{}) bool {
+	t := time.NewTimer(releaseTimeout)
+	defer t.Stop()
 	select {
 	case <-done:
 		return true
-	case <-time.After(releaseTimeout):
+	case <-t.C:
 		return false
 	}
 }
@@ -129,8 +131,8 @@ func (b *Bridge) catchUp(ctx context.Context, groups []string) (unread int) {
 	}
 	// A new bridge holds its shouts until it becomes active. finish counts those that remain.
 	_ = b.await(ctx, func() bool {
-		isStarting := b.session != nil && !b.engine.Shouts.Acting() && !b.engine.HasOtherBridge()
-		return !isStarting || !b.engine.Shouts.Holds() || hooks.Of(b.node).Ended.Err() != nil
+		isStarting := b.session != nil && !b.engine.Acting() && !b.engine.HasOtherBridge()
+		return !isStarting || !b.engine.Holds() || hooks.Of(b.node).Ended.Err() != nil
 	})
 	return 0
 }

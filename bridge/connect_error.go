@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 
 	"github.com/nats-io/nats.go"
 
@@ -31,8 +30,12 @@ func connectError(servers usertext.NATSServers, err error) error {
 
 // isAuthError reports whether the server does not accept the user.
 func isAuthError(err error) bool {
-	refusals := []error{nats.ErrAuthorization, nats.ErrAuthExpired, nats.ErrAuthRevoked, nats.ErrAccountAuthExpired}
-	return slices.ContainsFunc(refusals, func(refusal error) bool { return errors.Is(err, refusal) })
+	for _, refusal := range []error{nats.ErrAuthorization, nats.ErrAuthExpired, nats.ErrAuthRevoked, nats.ErrAccountAuthExpired} {
+		if errors.Is(err, refusal) {
+			return true
+		}
+	}
+	return false
 }
 
 // withoutAddress removes the address from a dial error. If a comma in a password was parsed as a URL

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
-	"github.com/zyremesh/go-zyre/internal/base/framing"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.
@@ -91,7 +90,11 @@ func (b *Bridge) performInMesh(fx *calls.Effects) {
 	for i := range fx.Deliver {
 		s := &fx.Deliver[i]
 		frames := append(slices.Clip(s.Frames), s.Mark())
-		b.toMesh.put(framing.Size(s.Frames), func() { b.report("shout", b.node.Shout(b.ctx, s.Group, frames...)) })
+		size := 0
+		for _, f := range s.Frames {
+			size += len(f)
+		}
+		b.toMesh.put(size, func() { b.report("shout", b.node.Shout(b.ctx, s.Group, frames...)) })
 	}
 	for _, w := range fx.Whisper {
 		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if either node is gone.

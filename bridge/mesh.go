@@ -46,7 +46,7 @@ func (b *Bridge) enterMesh() error {
 	peers := b.node.Peers()
 	b.do(func(now mono.Time) {
 		for _, p := range peers {
-			b.engine.Shouts.Entered(now, p.ID, keyOf(p.Headers))
+			b.engine.Entered(now, p.ID, keyOf(p.Headers))
 			for _, group := range p.Groups {
 				b.engine.Member(now, p.ID, group, true)
 			}
@@ -138,7 +138,7 @@ func (b *Bridge) otherBridges() []zyre.Peer {
 	peers := b.node.PeersByGroup(calls.BusyGroup)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.DeleteFunc(peers, func(p zyre.Peer) bool { return !b.engine.Shouts.Believes(p.ID) })
+	return slices.DeleteFunc(peers, func(p zyre.Peer) bool { return !b.engine.Believes(p.ID) })
 }
 
 // readBacklog reads the events that are queued now.
@@ -160,7 +160,7 @@ func (b *Bridge) readBacklog(buf []zyre.Event) {
 // where messages are dropped.
 func (b *Bridge) readWhenReady(ctx context.Context, buf []zyre.Event) (int, error) {
 	b.toServer.awaitRoom()
-	if err := b.await(ctx, func() bool { return !b.engine.Shouts.Congested(clock.MonoSinceBoot()) }); err != nil {
+	if err := b.await(ctx, func() bool { return !b.engine.Congested(clock.MonoSinceBoot()) }); err != nil {
 		return 0, err
 	}
 	return b.readEvents(ctx, buf)
@@ -184,17 +184,17 @@ func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) (int, error) 
 func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 	switch ev.Kind {
 	case zyre.Enter:
-		b.engine.Shouts.Entered(now, ev.Peer, keyOf(ev.Headers))
+		b.engine.Entered(now, ev.Peer, keyOf(ev.Headers))
 	case zyre.Join, zyre.Leave:
 		b.engine.Member(now, ev.Peer, ev.Group, ev.Kind == zyre.Join)
 	case zyre.Exit:
-		b.engine.Shouts.Exited(now, ev.Peer)
+		b.engine.Gone(now, ev.Peer)
 	case zyre.Whisper:
 		if len(ev.Frames) > 0 {
 			b.engine.Whispered(now, ev.Peer, ev.Frames[0])
 		}
 	case zyre.Shout:
-		if ev.Group == calls.BusyGroup && b.engine.Shouts.Believes(ev.Peer) {
+		if ev.Group == calls.BusyGroup && b.engine.Believes(ev.Peer) {
 			b.uplink.noteBusy(now)
 		}
 		b.engine.Heard(now, engine.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
@@ -207,5 +207,5 @@ func (b *Bridge) measureMesh() {
 	for _, p := range b.otherBridges() {
 		trip = max(trip, p.RTT)
 	}
-	b.do(func(mono.Time) { b.engine.Shouts.MeshTrip(trip) })
+	b.do(func(mono.Time) { b.engine.MeshTrip(trip) })
 }

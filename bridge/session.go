@@ -69,7 +69,9 @@ func (s *session) publish(m *calls.Message, maxPayload int) error {
 	s.unpinged += len(m.Data) + headerEstimate
 	if s.unpinged >= pingBytes {
 		s.unpinged = 0
-		_ = s.ping(clock.Canceled(context.Background())) // This sends a PING without waiting for its answer.
+		ended, end := context.WithCancel(context.Background())
+		end()
+		_ = s.ping(ended) // This sends a PING without waiting for its answer.
 	}
 	return nil
 }
@@ -151,7 +153,7 @@ func (b *Bridge) readServer() {
 // received passes a message to the engine. The caller must hold mu.
 func (b *Bridge) received(now mono.Time, m *nats.Msg) {
 	if m.Subject == "" {
-		b.engine.Shouts.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
+		b.engine.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
 		b.confirmed = binary.BigEndian.Uint64(m.Data[8:])
 		return
 	}

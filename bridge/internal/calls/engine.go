@@ -89,9 +89,7 @@ type Engine struct {
 	closing    mono.Time // when closing began; Never while the bridge is open
 	left       bool      // The bridge has left the others, and ignores shouts.
 
-	// Shouts forwards the shouts. Its effects are part of Effects. The driver calls it directly where Engine has
-	// no method that translates or filters the input.
-	Shouts *engine.Engine
+	shouts *engine.Engine
 	losses losses
 
 	mesh    mesh
@@ -115,12 +113,12 @@ func New(now mono.Time, cfg Config) *Engine {
 		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
 		nextTick: now,
 		closing:  mono.Never,
-		Shouts:   engine.New(now, engine.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed, Key: cfg.Key}),
+		shouts:   engine.New(now, engine.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed, Key: cfg.Key}),
 		mesh:     newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe),
 		runs:     newRuns(),
 		calls:    map[uint64]*Call{},
 	}
-	e.Shouts.Confirmed(now, now)
+	e.shouts.Confirmed(now, now)
 	for _, name := range unique(cfg.Export) {
 		e.addExport(name)
 	}
@@ -159,7 +157,7 @@ func (e *Engine) Tick(now mono.Time) {
 	}
 	e.nextTick = now.Add(engine.TickTime)
 	if !e.left {
-		e.Shouts.Tick(now)
+		e.shouts.Tick(now)
 	}
 	e.takeShoutEffects()
 	e.logLosses(now)
@@ -199,7 +197,7 @@ func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 	e.link = true
 	e.Limit(maxPayload)
 	if !e.left {
-		e.Shouts.Link(now, true)
+		e.shouts.Link(now, true)
 	}
 	e.fx.Publish = append(e.fx.Publish, e.stops...)
 	e.stops = nil
@@ -215,7 +213,7 @@ func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 // LinkDown records that the connection has ended. Any of the latest messages may be lost.
 func (e *Engine) LinkDown(now mono.Time) {
 	e.link = false
-	e.Shouts.Link(now, false)
+	e.shouts.Link(now, false)
 	for _, r := range inOrder(e.runs.all) {
 		if r.sent > 0 {
 			e.abort(now, r, inDoubt("the other site lost its connection while sending the answer"))
@@ -234,11 +232,11 @@ func (e *Engine) Limit(maxPayload int) {
 	lowered := maxPayload < e.maxPayload
 	e.maxPayload = maxPayload
 	if lowered {
-		e.Shouts.Drop("they are too large for the lowered max_payload of the NATS server", e.tooLarge)
+		e.shouts.Drop("they are too large for the lowered max_payload of the NATS server", e.tooLarge)
 	}
 }
 
-// Answered records that the server has answered a PING of the time sent. Unlike Shouts.Confirmed, it need
+// Answered records that the server has answered a PING of the time sent. Unlike Confirmed, it need
 // not wait for the shouts before the answer.
 func (e *Engine) Answered(sent mono.Time) { e.answered = sent }
 
@@ -284,9 +282,9 @@ func (e *Engine) isClosing() bool { return e.closing != mono.Never }
 // other bridge has them.
 func (e *Engine) Leave(now mono.Time) (lost int) {
 	e.left = true
-	e.Shouts.Link(now, false)
+	e.shouts.Link(now, false)
 	if !e.HasOtherBridge() {
-		lost = e.Shouts.Drop("the only bridge was closed before it could forward them", func(*engine.Shout) bool { return true })
+		lost = e.shouts.Drop("the only bridge was closed before it could forward them", func(*engine.Shout) bool { return true })
 	}
 	e.takeShoutEffects()
 	e.losses.due = now

@@ -39,7 +39,15 @@ type losses struct {
 	due      mono.Time // when the next notice may be given
 }
 
-func (ls *losses) add(loss engine.Loss) { ls.unlogged = engine.AddLoss(ls.unlogged, loss) }
+func (ls *losses) add(loss engine.Loss) {
+	for i := range ls.unlogged {
+		if l := &ls.unlogged[i]; l.Site == loss.Site && l.Reason == loss.Reason {
+			l.Count += loss.Count
+			return
+		}
+	}
+	ls.unlogged = append(ls.unlogged, loss)
+}
 
 func (e *Engine) logLosses(now mono.Time) {
 	ls := &e.losses

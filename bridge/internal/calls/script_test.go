@@ -108,7 +108,7 @@ func (s *script) ofBridge(verb string, line *enginetest.Line) bool {
 	case "quit":
 		s.printf("%d shouts are lost", s.e.Leave(s.now))
 	case "state":
-		s.printf("acting %v, idle %v, unanswered %d", s.e.Shouts.Acting(), s.e.Idle(), s.e.Unanswered())
+		s.printf("acting %v, idle %v, unanswered %d", s.e.Acting(), s.e.Idle(), s.e.Unanswered())
 	default:
 		return false
 	}
@@ -146,7 +146,7 @@ func (s *script) ping() {
 	if s.link && s.pinged < s.now {
 		s.pinged = s.now
 		s.e.Answered(s.now)
-		s.e.Shouts.Confirmed(s.now, s.now)
+		s.e.Confirmed(s.now, s.now)
 		s.perform()
 	}
 }
@@ -180,7 +180,7 @@ func bytesOf(text string) []byte {
 func (s *script) ofMesh(verb string, line *enginetest.Line) bool {
 	switch verb {
 	case "enter":
-		s.e.Shouts.Entered(s.now, line.Node(), line.Word())
+		s.e.Entered(s.now, line.Node(), line.Word())
 	case "join", "leave":
 		peer := line.Node()
 		for group := range strings.FieldsSeq(line.Rest()) {
@@ -190,7 +190,7 @@ func (s *script) ofMesh(verb string, line *enginetest.Line) bool {
 	case "exit":
 		peer := line.Node()
 		s.e.Exited(peer)
-		s.e.Shouts.Exited(s.now, peer)
+		s.e.Gone(s.now, peer)
 	case "shout":
 		peer := line.Node()
 		s.e.Heard(s.now, shout{Peer: peer, Name: enginetest.Name(peer), Group: line.Word(), Frames: [][]byte{bytesOf(line.Rest())}})
@@ -202,7 +202,7 @@ func (s *script) ofMesh(verb string, line *enginetest.Line) bool {
 	case "whisper":
 		s.e.Whispered(s.now, line.Node(), bytesOf(line.Rest()))
 	case "trip":
-		s.e.Shouts.MeshTrip(line.Duration())
+		s.e.MeshTrip(line.Duration())
 	default:
 		return false
 	}

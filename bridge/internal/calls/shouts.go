@@ -2,6 +2,7 @@ package calls
 
 import (
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/base/mono"
@@ -20,34 +21,69 @@ const (
 // BridgeGroup returns the group of the bridges of a site that have a link.
 func BridgeGroup(site string) string { return naming.BridgeGroup + mark.Encode(site) }
 
+// Acting reports whether this bridge handles the shouts of its site.
+func (e *Engine) Acting() bool { return e.shouts.Acting() }
+
+// Congested reports whether the driver should take no more shouts from the mesh.
+func (e *Engine) Congested(now mono.Time) bool { return e.shouts.Congested(now) }
+
+// Holds reports whether a shout in either direction has yet to be forwarded, or confirmed by the server.
+func (e *Engine) Holds() bool { return e.shouts.Holds() }
+
+// Behind records whether the driver has a backlog of shouts from the server.
+func (e *Engine) Behind(now mono.Time, behind bool) { e.shouts.Behind(now, behind) }
+
+// Missed records that the driver has lost shouts of the server.
+func (e *Engine) Missed(now mono.Time) { e.shouts.Missed(now) }
+
+// Confirmed records that the server has answered a PING of the time sent, and that Receive has had
+// all shouts before the answer.
+func (e *Engine) Confirmed(now, sent mono.Time) { e.shouts.Confirmed(now, sent) }
+
+// Carrying records that a PING is in flight on a link that seems to work. loaded means that queued
+// data is delaying the PING, not just latency.
+func (e *Engine) Carrying(now mono.Time, loaded bool) { e.shouts.Carrying(now, loaded) }
+
+// MeshTrip records the longest round trip to another bridge of this mesh.
+func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
+
 // Member records that a peer has joined or left a group, in order with its shouts.
 func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
 	site, valid := mark.Decode(word)
 	if isBridge && valid {
-		e.Shouts.Member(now, peer, site, joined)
+		e.shouts.Member(now, peer, site, joined)
 		e.takeShoutEffects() // keeps the notices in order
 	}
 }
 
+// Entered records the authenticated key of a peer, in order with its shouts.
+func (e *Engine) Entered(now mono.Time, peer zre.ID, key string) { e.shouts.Entered(now, peer, key) }
+
+// Believes reports whether a peer may act as a bridge: see Config.Key.
+func (e *Engine) Believes(peer zre.ID) bool { return e.shouts.Believes(peer) }
+
 // HasOtherBridge reports whether the mesh has another bridge, which receives the same shouts.
 func (e *Engine) HasOtherBridge() bool {
 	for peer := range e.mesh.bridges { // in any order
-		if e.Shouts.Believes(peer) {
+		if e.Believes(peer) {
 			return true
 		}
 	}
 	return false
 }
 
+// Gone records that a peer has exited, in order with its shouts.
+func (e *Engine) Gone(now mono.Time, peer zre.ID) { e.shouts.Exited(now, peer) }
+
 // Heard handles a shout from the local mesh.
 func (e *Engine) Heard(now mono.Time, s engine.Shout) {
 	switch {
 	case s.Group == BusyGroup:
-		e.Shouts.Busy(now, s.Peer)
+		e.shouts.Busy(now, s.Peer)
 	case e.left:
 	case !e.isClosing() && !e.tooLarge(&s), isMarked(&s):
-		e.Shouts.Heard(now, s)
+		e.shouts.Heard(now, s)
 	case !e.isClosing():
 		e.notice(Error, "a shout is too large for the NATS server and was not forwarded",
 			"group", s.Group, "peer", s.Peer, "bytes", e.shoutSize(&s), "most", e.maxPayload)
@@ -66,7 +102,7 @@ func (e *Engine) Whispered(now mono.Time, peer zre.ID, data []byte) {
 		e.notice(Warn, "dropped a message from another bridge", "peer", peer, "err", err)
 	} else if ok {
 		h.Peer = peer
-		e.Shouts.HandedOver(now, h)
+		e.shouts.HandedOver(now, h)
 	}
 }
 
@@ -85,7 +121,7 @@ func (e *Engine) receiveShouts(now mono.Time, kind, rest string, m *Message) err
 	site, group, _ := strings.Cut(rest, ".")
 	s, err := parseShout(site, group, m)
 	if err == nil {
-		e.Shouts.Received(now, s, again)
+		e.shouts.Received(now, s, again)
 	}
 	return err
 }
@@ -102,20 +138,20 @@ func (e *Engine) receiveAsk(now mono.Time, word string, m *Message) error {
 		if err != nil {
 			return err
 		}
-		e.Shouts.Asked(now, site, ask)
+		e.shouts.Asked(now, site, ask)
 	case "SENT":
 		report, err := parseReport(m)
 		if err != nil {
 			return err
 		}
-		e.Shouts.Reported(now, site, report)
+		e.shouts.Reported(now, site, report)
 	}
 	return nil
 }
 
 // takeShoutEffects adds the effects of the shout engine to those of this engine.
 func (e *Engine) takeShoutEffects() {
-	fx := e.Shouts.Effects()
+	fx := e.shouts.Effects()
 	if fx.Subscribe {
 		e.subscribeShouts()
 	}

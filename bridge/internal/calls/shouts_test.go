@@ -85,7 +85,7 @@ func acting(t *testing.T) (*Engine, mono.Time) {
 	s := &script{t: t, cfg: Config{ID: zoe, Site: "here", Groups: []string{"g"}}}
 	s.run("up 1000")
 	s.run("wait 10s")
-	check.Equal(t, "acting", s.e.Shouts.Acting(), true)
+	check.Equal(t, "acting", s.e.Acting(), true)
 	return s.e, s.now
 }
 
@@ -116,7 +116,7 @@ func TestAClosingBridgeIgnoresShouts(t *testing.T) {
 func TestALoadedLinkIsAnnouncedAsBusy(t *testing.T) {
 	e, now := acting(t)
 	for _, loaded := range []bool{false, true} {
-		e.Shouts.Carrying(now, loaded)
+		e.Carrying(now, loaded)
 		e.takeShoutEffects()
 		check.Equal(t, "busy", e.Effects().Busy, loaded)
 	}
@@ -125,8 +125,8 @@ func TestALoadedLinkIsAnnouncedAsBusy(t *testing.T) {
 func TestMissedShoutsAreRequestedOnceTheDriverHasCaughtUp(t *testing.T) {
 	e, now := acting(t)
 	for _, behind := range []bool{true, false} {
-		e.Shouts.Behind(now, behind)
-		e.Shouts.Missed(now)
+		e.Behind(now, behind)
+		e.Missed(now)
 		check.Equal(t, "asks", len(e.Effects().Publish) > 0, !behind)
 	}
 }

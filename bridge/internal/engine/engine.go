@@ -278,18 +278,13 @@ func (e *Engine) dropped(items []*item, reason string) (lost int) {
 }
 
 func (e *Engine) lose(site string, count uint64, reason string) {
-	e.fx.Losses = AddLoss(e.fx.Losses, Loss{site, count, reason})
-}
-
-// AddLoss adds a loss to a list that has one entry for each site and reason.
-func AddLoss(losses []Loss, loss Loss) []Loss {
-	for i := range losses {
-		if l := &losses[i]; l.Site == loss.Site && l.Reason == loss.Reason {
-			l.Count += loss.Count
-			return losses
+	for i := range e.fx.Losses {
+		if l := &e.fx.Losses[i]; l.Site == site && l.Reason == reason {
+			l.Count += count
+			return
 		}
 	}
-	return append(losses, loss)
+	e.fx.Losses = append(e.fx.Losses, Loss{site, count, reason})
 }
 
 // detectSuspend detects that the process was suspended, in which case other bridges have taken over.

@@ -91,16 +91,12 @@ func (e *Engine) member(id zre.ID) *member {
 
 // hasSibling reports whether another bridge of this site is known to be a member.
 func (e *Engine) hasSibling() bool {
-	return e.hasUnseenSibling() || slices.ContainsFunc(e.members, func(m member) bool { return m.id != e.cfg.ID })
-}
-
-func (e *Engine) hasUnseenSibling() bool {
 	for _, s := range e.siblings { // in any order
 		if s.unseen {
 			return true
 		}
 	}
-	return false
+	return slices.ContainsFunc(e.members, func(m member) bool { return m.id != e.cfg.ID })
 }
 
 // sibling returns the state of a bridge, and creates it if necessary.
@@ -138,7 +134,17 @@ func (e *Engine) isNew(now mono.Time) bool { return now < e.acceptFrom.Add(conne
 // awaitsUnseenSibling reports whether another bridge of this site may be active, although it has
 // not yet connected to this one. The wait is limited, because each side of a network partition
 // needs an active bridge.
-func (e *Engine) awaitsUnseenSibling(now mono.Time) bool { return e.isNew(now) && e.hasUnseenSibling() }
+func (e *Engine) awaitsUnseenSibling(now mono.Time) bool {
+	if !e.isNew(now) {
+		return false
+	}
+	for _, s := range e.siblings { // in any order
+		if s.unseen {
+			return true
+		}
+	}
+	return false
+}
 
 // awaitsHandover reports whether a senior member may still be active. The wait ends when that
 // member yields, or when it neither handles shouts nor is busy.

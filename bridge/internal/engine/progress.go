@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/base/mono"
@@ -103,7 +102,12 @@ func (e *Engine) catchingUp(now mono.Time) bool {
 	if e.serverTime(now) >= e.runs.catchUpUntil.Add(gapTimeout) {
 		return false
 	}
-	return slices.ContainsFunc(e.runs.gaps(), func(r *run) bool { return r.site == e.cfg.Site })
+	for _, r := range e.runs.gaps() {
+		if r.site == e.cfg.Site {
+			return true
+		}
+	}
+	return false
 }
 
 // awaitsOthers reports whether this bridge has to hear from other bridges of its site before it becomes active.

@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/bridge/mark"
 	"github.com/zyremesh/go-zyre/internal/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -23,7 +22,11 @@ type Shout struct {
 }
 
 func (s *Shout) size() int {
-	return len(s.Group) + len(s.Name) + 64 + framing.Size(s.Frames)
+	n := len(s.Group) + len(s.Name) + 64
+	for _, f := range s.Frames {
+		n += len(f)
+	}
+	return n
 }
 
 // ID returns the run and the number in one word; "-" if there are none.

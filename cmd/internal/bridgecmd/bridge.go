@@ -17,7 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -101,7 +100,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 			<-cmd.Context().Done()
 			return nil
 		}
-		c.cfg.Options = append(c.cfg.Options, nats.InProcessServer(h.server))
+		c.cfg.Options = append(c.cfg.Options, h.InProcess())
 	} else {
 		defer surviveHangups(cmd)()
 	}
@@ -179,10 +178,15 @@ const watchTime = 100 * time.Millisecond
 func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) {
 	say(out, site, "STANDBY")
 	acting := false
-	for clock.Sleep(ctx, watchTime) == nil {
-		if now := br.Acting(); now != acting {
-			acting = now
-			say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
+	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
+		select {
+		case <-ctx.Done():
+			t.Stop()
+		case <-t.C:
+			if now := br.Acting(); now != acting {
+				acting = now
+				say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
+			}
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 		if !isDown(err) {
 			return nil, withAdvice(err)
 		}
-		if time.Since(lastReport) >= remindTime {
+		if lastReport.IsZero() || time.Since(lastReport) >= remindTime {
 			lastReport = time.Now()
 			reason := strings.TrimPrefix(err.Error(), "bridge: ")
 			cmd.PrintErrf("zyre: waiting for the NATS server: %s\n", console.Escape(reason))
@@ -79,8 +79,9 @@ func missingFeature(err error) string {
 // proxy in front of a stopped server accepts the connection and then closes it.
 func isDown(err error) bool {
 	if network, ok := errors.AsType[*net.OpError](err); ok {
+		malformed := (*net.AddrError)(nil)
 		isAlert := network.Op == "remote error" || network.Op == "local error" // TLS alerts
-		return !isAlert && !errors.As(err, new(*net.AddrError))
+		return !isAlert && !errors.As(err, &malformed)
 	}
 	passing := []error{nats.ErrNoServers, nats.ErrTimeout, nats.ErrMaxConnectionsExceeded, io.EOF, io.ErrUnexpectedEOF}
 	return slices.ContainsFunc(passing, func(target error) bool { return errors.Is(err, target) })

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
@@ -78,6 +79,9 @@ func isConfigFile(at string) bool {
 	info, err := os.Stat(at)
 	return err == nil && !info.IsDir()
 }
+
+// InProcess returns an option that connects a client to the hub without a socket.
+func (h *natsHub) InProcess() nats.Option { return nats.InProcessServer(h.server) }
 
 // Close shuts down the server, and waits until it has stopped.
 func (h *natsHub) Close() {

@@ -132,6 +132,7 @@ func (c *Chat) ensureStored(ctx context.Context, d *download) (string, error) {
 	if saved != nil {
 		c.prove(m, false) // the inbox may have downloaded the file before the message arrived
 	}
+	defer c.keptFilesDue.raise() // other messages may name the file
 	return path, store.Commit(&d.Download)
 }
 
@@ -237,28 +238,6 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 		}
 	}
 	return failure
-}
-
-// prove reports whether a download shows that m has shared its file, and if so, clears Unproven. If several authors
-// name the file to several audiences, only the author of m can show that: others may serve it for another message.
-func (c *Chat) prove(m Message, isFromAuthor bool) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	entries := c.history.WithFile(m.File.SHA256)
-	isSame := func(e *entry) bool { return e.ShownID().String() == m.ID }
-	hasOtherKey := func(e *entry) bool {
-		return len(e.Signer) == 0 || !slices.Equal(e.Signer, entries[0].Signer) || !e.HasValidSignature()
-	}
-	hasOneAuthor := slices.ContainsFunc(entries, isSame) && !slices.ContainsFunc(entries, hasOtherKey)
-	isForOthers := func(e *entry) bool { return e.Withheld || e.Room != m.Room || (e.Room == Whispers && !isSame(e)) }
-	isProof := m.Earlier == "" && (hasOneAuthor || (isFromAuthor && !m.PassedOn) || !slices.ContainsFunc(entries, isForOthers))
-	for _, e := range entries {
-		if isProof && e.Unproven && (hasOneAuthor || !isForOthers(e)) {
-			e.Unproven = false
-			c.history.Update(e)
-		}
-	}
-	return isProof
 }
 
 // downloadFrom appends the missing part of a file from one peer, and verifies the result.

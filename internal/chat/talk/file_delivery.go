@@ -110,10 +110,8 @@ func (c *Chat) receiveFile(e *entry) {
 	}
 	needsProof := isStored && e.Unproven && c.granting(c.history.WithFile(e.File.SHA256))[e]
 	c.mu.Unlock()
-	if needsProof {
-		_ = c.VerifyOffer(c.ctx, m) // as in confirmCopy
-	}
-	isAcknowledged := isStored && c.Acknowledge(c.ctx, m) == nil
+	mustRetry := needsProof && errors.Is(c.VerifyOffer(c.ctx, m), ErrInterrupted)
+	isAcknowledged := isStored && !mustRetry && c.Acknowledge(c.ctx, m) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.FilePending = !isAcknowledged

@@ -169,3 +169,128 @@ func TestAnEarlierFileIsNotServedForAnotherMessageThatNamesIt(t *testing.T) {
 		dave.wantUnavailable("named")
 	})
 }
+
+// storeFromOtherRoom returns a chat that has a file which FirstRoom has not been sent, and the chat that sent it.
+func storeFromOtherRoom(t *testing.T, lan *zyretest.LAN, content string, changes ...func(*desk)) (ann, bob *desk) {
+	ann = addDesk(t, lan, "ann", joinsOtherRoom)
+	bob = addDesk(t, lan, "bob", append(changes, joinsOtherRoom)...)
+	bob.wantFile(ann.attachInOtherRoom(content), content)
+	return ann, bob
+}
+
+func TestAChatWithoutAStateDirectoryServesAStoredFileToAnotherRoom(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		_, bob := storeFromOtherRoom(t, lan, "plan", func(d *desk) { d.stateless = true })
+		dave := addDesk(t, lan, "dave")
+		m := dave.attach("plan", "plan")
+		time.Sleep(3 * time.Second)
+		dave.wantServed(bob, m.File)
+	})
+}
+
+func TestARelayedMessageIsProvenIfItsAuthorHasSharedTheFileBefore(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann, bob := storeFromOtherRoom(t, lan, "plan")
+		carol := addDesk(t, lan, "carol", skipsSmallFiles)
+		bob.Stop()
+		m := ann.attach("plan", "plan")
+		ann.Stop()
+		bob.restart()
+		time.Sleep(3 * time.Second)
+		check.Equal(t, "is relayed", bob.last(FirstRoom).PassedOn, true)
+		carol.wantServed(bob, m.File)
+	})
+}
+
+// The download takes three turns of keptFilesLoop.
+func TestAnInterruptedProofIsRepeatedWhenItsAuthorReturns(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		content := strings.Repeat("plan", 2<<20)
+		_, bob := storeFromOtherRoom(t, lan, content)
+		dave := addDesk(t, lan, "dave")
+		lan.SetLink(dave.Host, bob.Host, zyretest.Link{Rate: 100_000})
+		m := dave.attach("plan", content)
+		time.Sleep(3 * time.Second)
+		dave.Stop()
+		carol := addDesk(t, lan, "carol", skipsSmallFiles)
+		carol.wantRefused(bob, m.File)
+		dave.restart()
+		time.Sleep(2 * time.Minute)
+		carol.wantServed(bob, m.File)
+	})
+}
+
+func TestAFileThatIsStoredLaterIsProvenForEachRoom(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", joinsOtherRoom, skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", joinsOtherRoom, skipsSmallFiles)
+		dave := addDesk(t, lan, "dave")
+		m := dave.attach("plan", "plan")
+		bob.wantFile(ann.attachInOtherRoom("plan"), "plan")
+		time.Sleep(3 * time.Second)
+		dave.wantServed(bob, m.File)
+	})
+}
+
+// dave sends other content, and ann's copy would prove nothing.
+func TestAFalseClaimCostsOneDownloadInARound(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		content := strings.Repeat("plan", 1<<20)
+		ann, bob := storeFromOtherRoom(t, lan, content)
+		dave := addDesk(t, lan, "dave")
+		lan.SetLink(dave.Host, bob.Host, zyretest.Link{Rate: 100_000})
+		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 100_000})
+		lan.SetLink(dave.Host, ann.Host, zyretest.Link{Rate: 100_000})
+		file := bob.last(otherRoom).File
+		dave.attach("other", "other") // creates the directory
+		dave.must(os.WriteFile(dave.current().files.Path(file.SHA256), []byte(strings.ToUpper(content)), 0o600))
+		dave.nameFile(file)
+		check.Equal(t, "dave is asked", dave.current().IsSendingFile(), true)
+		for dave.current().IsSendingFile() {
+			time.Sleep(time.Second)
+		}
+		time.Sleep(15 * time.Second)
+		check.Equal(t, "ann is asked", ann.current().IsSendingFile(), false)
+		ann.post("wakes the loop")
+		check.Equal(t, "dave is asked again", dave.current().IsSendingFile(), false)
+		dave.wantRefused(bob, file)
+	})
+}
+
+// ann still serves the file to bob because of the other room, which says nothing about dave's messages.
+func TestAStoredFileIsNotProvenByAThirdChatOnceItsMessageHasExpired(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann, bob := storeFromOtherRoom(t, lan, "secret")
+		dave := addDesk(t, lan, "dave")
+		m := bob.last(otherRoom)
+		dave.nameFile(m.File)
+		dave.nameFile(m.File)
+		c := bob.current()
+		c.mu.Lock()
+		e := c.host.entry(m.ID)
+		c.history.Erase(e)
+		c.dropCopies(e)
+		c.mu.Unlock()
+		ann.must(ann.current().Join("starts a round"))
+		time.Sleep(5 * time.Second)
+		dave.wantRefused(bob, m.File)
+	})
+}
+
+func TestASlowProofDoesNotHoldUpAnotherAuthor(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		large := strings.Repeat("plan", 2<<20)
+		ann, bob := storeFromOtherRoom(t, lan, large)
+		bob.wantFile(ann.attachInOtherRoom("small"), "small")
+		ann.Stop()
+		dave := addDesk(t, lan, "dave", skipsSmallFiles)
+		lan.SetLink(dave.Host, bob.Host, zyretest.Link{Rate: 100_000})
+		dave.attach("plan", large)
+		time.Sleep(keptFilesTurn + 5*time.Second)
+		erin := addDesk(t, lan, "erin", skipsSmallFiles)
+		m := erin.attach("small", "small")
+		time.Sleep(5 * time.Second)
+		check.Equal(t, "only copies", erin.current().OnlyCopies(), 0)
+		erin.wantServed(bob, m.File)
+	})
+}

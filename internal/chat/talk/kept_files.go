@@ -29,7 +29,7 @@ func (c *Chat) fetchesFiles() bool {
 // isSmallFileDue reports whether a chat that does not keep a message should download its file now. Every chat
 // does this, so each asks the room only once for a file whose sender is offline. The caller must hold mu.
 func (c *Chat) isSmallFileDue(e *entry) bool {
-	if !e.IsShared() || e.IsArchived() || e.File.Size > retention.MaxSmallFile {
+	if !c.fetchesFiles() || !e.IsShared() || e.IsArchived() || e.File.Size > retention.MaxSmallFile {
 		return false
 	}
 	return c.peers[e.From.Node] != nil || (e.FetchRound == 0 && c.hasChatIn(e.Room))
@@ -41,10 +41,10 @@ func (c *Chat) expectKeptFile(e *entry) {
 	e.Unopened = e.File != File{}
 	isProof := func(other *entry) bool { return other.Room == e.Room && !other.Unproven && !other.Withheld }
 	e.Unproven = e.Unopened && !e.Outgoing && !slices.ContainsFunc(c.history.WithFile(e.File.SHA256), isProof)
-	if !e.Unopened || !e.IsShared() || !c.fetchesFiles() {
+	if !e.Unopened || !e.IsShared() {
 		return
 	}
-	e.IsAwaited = !e.Outgoing
+	e.IsAwaited = !e.Outgoing && c.fetchesFiles()
 	if e.File.Size > retention.MaxFetchedFile && c.history.Archives() {
 		c.markNotKept(e, true) // before the message is shown
 	}
@@ -56,10 +56,8 @@ func (c *Chat) expectKeptFile(e *entry) {
 
 // retryKeptFiles starts a new round, in which failed downloads are attempted again. The caller must hold mu.
 func (c *Chat) retryKeptFiles() {
-	if c.fetchesFiles() {
-		c.fetchRound++
-		c.keptFilesDue.raise()
-	}
+	c.fetchRound++
+	c.keptFilesDue.raise()
 }
 
 // keepOpened makes an attachment that the host has opened one of the host's own downloads.
@@ -94,7 +92,7 @@ func (c *Chat) markNotKept(e *entry, isNotKept bool) {
 
 // keptFilesLoop downloads the attachments of kept messages, until the chat closes.
 func (c *Chat) keptFilesLoop() {
-	k := keeper{chat: c, authors: map[*entry]string{}}
+	k := keeper{chat: c, authors: map[*entry]string{}, proofs: map[*entry]*proof{}}
 	var isSlow map[string]bool
 	for c.keptFilesDue.wait(c.ctx) {
 		isSlow = k.fetchAll(isSlow)
@@ -108,6 +106,7 @@ type keeper struct {
 	round   int
 	budget  retention.FileBudget
 	authors map[*entry]string // caches author
+	proofs  map[*entry]*proof // the interrupted ones
 }
 
 // forger is the author of all messages with a wrong signature.
@@ -152,6 +151,7 @@ func (k *keeper) survey(contents map[string]attachments.Usage) (unopened, missin
 	defer c.mu.Unlock()
 	k.round = c.fetchRound
 	maps.DeleteFunc(k.authors, func(e *entry, _ string) bool { return !c.history.Holds(e) })
+	maps.DeleteFunc(k.proofs, func(e *entry, _ *proof) bool { return !c.history.Holds(e) })
 	policy := c.history.Policy()
 	readers := c.readers()
 	for _, e := range c.history.Attachments() {
@@ -167,7 +167,7 @@ func (k *keeper) survey(contents map[string]attachments.Usage) (unopened, missin
 		switch {
 		case e.Outgoing, !slices.Contains(c.joined, e.Room), e.FetchRound == k.round:
 		case isStored:
-			isDue = e.IsAwaited
+			isDue = e.IsAwaited || e.Unproven
 		case isKept:
 			isDue = !e.IsArchived()
 		default:
@@ -220,6 +220,9 @@ func (k *keeper) fetchQueue(ctx context.Context, queue []*entry) (isFinished boo
 			err = k.fetch(ctx, e)
 		}
 		if err == nil {
+			err = k.seekProof(ctx, e)
+		}
+		if err == nil {
 			c.confirmCopy(ctx, e)
 		}
 		if ctx.Err() != nil {
@@ -248,12 +251,8 @@ func (c *Chat) confirmCopy(ctx context.Context, e *entry) {
 	sender := c.peers[e.From.Node]
 	isAwaited := e.IsAwaited && sender != nil
 	e.IsAwaited = false
-	needsProof := isAwaited && e.Unproven && c.granting(c.history.WithFile(e.File.SHA256))[e]
 	m := c.host.view(e)
 	c.mu.Unlock()
-	if needsProof {
-		_ = c.VerifyOffer(ctx, m) // after a failure, the message remains Unproven
-	}
 	if isAwaited && c.mayFetch(sender, m.File.SHA256) && c.files.Has(ctx, m.File) {
 		_ = c.Acknowledge(ctx, m) // without it, the sender assumes that it has the only copy
 	}

@@ -2,7 +2,6 @@ package talk
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -111,31 +110,6 @@ func (c *Chat) Acknowledge(ctx context.Context, m Message) error {
 	for _, err := range c.requestFile(ctx, m.From.Node, fileRequest{SHA256: m.File.SHA256, Offset: m.File.Size}) {
 		return err
 	}
-	return nil
-}
-
-// VerifyOffer checks that the chat may serve a file that it already had to the room of m. Unless it does so already,
-// the sender must prove that it has the content, which is downloaded and discarded.
-func (c *Chat) VerifyOffer(ctx context.Context, m Message) error {
-	isServed := func(e *entry) bool { return e.Room == m.Room && !e.Withheld }
-	if m.From.Node == c.node.ID() || len(c.savedFiles(m.File.SHA256, isServed)) > 0 {
-		return nil
-	}
-	sum := sha256.New()
-	left := m.File.Size
-	for piece, err := range c.requestFile(ctx, m.From.Node, fileRequest{SHA256: m.File.SHA256}) {
-		if err != nil && !isRefusal(err) {
-			return ErrInterrupted
-		}
-		if left -= int64(len(piece)); left < 0 {
-			break
-		}
-		sum.Write(piece)
-	}
-	if model.HexSum(sum) != m.File.SHA256 {
-		return ErrUnavailable
-	}
-	c.prove(m, true)
 	return nil
 }
 

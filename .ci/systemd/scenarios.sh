@@ -179,8 +179,8 @@ prepare_mirror() {
 	zyre roster init office
 	add_user mirror web1
 	add_user copy web2 --role replica
-	save_unit files zyre-mirror
-	save_unit files zyre-copy
+	save_unit mirrors zyre-mirror
+	save_unit mirrors zyre-copy
 	printf '[Service]\nUser=copy\n' | edit_unit zyre-copy
 	install -d -o copy /srv/mirrors
 	mkdir /srv/site

@@ -59,7 +59,7 @@ type Config struct {
 	Report zrelog.Options
 
 	// Records and Bytes limit the queue of records waiting for Sink. The defaults are DefaultRecords and
-	// DefaultBytes.
+	// DefaultBytes. Records of the Collector's own node cannot wait, and may fill it to twice these limits.
 	Records, Bytes int
 	// Batch is the maximum number of records per call of Append. The default is DefaultBatch.
 	Batch int

@@ -89,11 +89,11 @@ func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int, u u
 	return false
 }
 
-// try adds records if there is room.
+// try adds records that cannot wait. Busy reporters keep the queue full, so these may fill it to twice its limits.
 func (q *queue) try(records []zrelog.Record, bytes int, u urgency) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.full() {
+	if len(q.waiting())/2 >= q.maxRecords || q.bytes/2 >= q.maxBytes {
 		return false
 	}
 	q.add(records, bytes, u)

@@ -23,7 +23,7 @@ func TestAFullQueueHasRoomAfterOneBatch(t *testing.T) {
 		for i := range records {
 			records[i].Seq = seq + uint64(i)
 		}
-		isAdded := q.try(records, 10, urgent)
+		isAdded := !q.full() && q.put(t.Context(), records, 10, urgent)
 		if isAdded {
 			seq += 3
 		}
@@ -43,6 +43,19 @@ func TestAFullQueueHasRoomAfterOneBatch(t *testing.T) {
 		}
 		if !add() {
 			t.Fatal("the queue is still full")
+		}
+	}
+}
+
+func TestAFullQueueTakesOwnRecordsUpToTwiceItsLimits(t *testing.T) {
+	for limit, q := range map[string]*queue{"records": newQueue(4, 1000), "bytes": newQueue(1000, 40)} {
+		q.put(t.Context(), make([]zrelog.Record, 4), 40, urgent)
+		added := 0
+		for q.try(make([]zrelog.Record, 1), 10, urgent) {
+			added++
+		}
+		if added != 4 {
+			t.Errorf("with a limit on %s, a full queue took %d more records, want 4", limit, added)
 		}
 	}
 }

@@ -87,7 +87,8 @@ func (c *Chat) resumeProof(ctx context.Context, m Message, p *proof) error {
 		if err != nil && !isRefusal(err) {
 			return ErrInterrupted
 		}
-		if p.have += int64(len(piece)); p.have > m.File.Size {
+		p.have += int64(len(piece))
+		if p.have > m.File.Size {
 			break
 		}
 		p.sum.Write(piece)

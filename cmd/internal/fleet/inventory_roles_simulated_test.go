@@ -3,6 +3,7 @@
 package fleet
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/service"
 )
 
 func (h *rigged) running() string {
@@ -119,11 +121,14 @@ func TestADeviceThatRestartsDuringARunCountsOnce(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		lamp := f.riggedDevice("lamp", deviceOptions{})
 		var out strings.Builder
-		done := make(chan error)
-		go func() {
-			done <- f.run(f.publisherConfig(), f.publisher(publish.Options{Label: "1", Expect: []string{"lamp"}, Wait: time.Minute}, &out, nil))
-		}()
-		time.Sleep(installTime * 3 / 4)
+		done := make(chan error, 1)
+		publisher := f.publisher(publish.Options{Label: "1", Expect: []string{"lamp"}, Wait: time.Minute}, &out, nil)
+		interruption := time.After(installTime * 3 / 4)
+		f.start(f.publisherConfig(), func(ctx context.Context, m *service.Mesh, dir string) error {
+			done <- publisher(ctx, m, dir)
+			return nil
+		})
+		<-interruption
 		lamp.halt(lamp.Stop)
 		lamp.Start()
 		check.NoError(t, <-done)

@@ -36,8 +36,8 @@
 //
 // A file is first staged (upload.go), and then sent alone or in a batch (batch.go). Receivers download it on
 // demand (download.go), or only its thumbnail (preview.go). Small files, and those of kept messages, are downloaded
-// automatically (kept_files.go). An inbox lists the files of each online chat (offers.go). Only a
-// download lets a chat pass a file on (file_proof.go).
+// automatically (kept_files.go). An inbox lists the files of each online chat (offers.go). A chat
+// passes a file on only for a message that is proven (file_proof.go).
 //
 // # Trust
 //

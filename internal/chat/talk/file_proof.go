@@ -11,7 +11,7 @@ import (
 )
 
 // Anybody can name any digest, so a message from another chat is Unproven until its file has been downloaded for its
-// audience.
+// audience. If one author has signed all messages with a file, one proven message in a room proves the others.
 
 // prove reports whether a download shows that m has shared its file, and if so, clears Unproven. If several authors
 // name the file to several audiences, only the author of m can show that: others may serve it for another message.

@@ -90,7 +90,7 @@ func (c *Chat) markNotKept(e *entry, isNotKept bool) {
 	}
 }
 
-// keptFilesLoop downloads the attachments of kept messages, until the chat closes.
+// keptFilesLoop downloads the attachments of kept messages and proves stored ones, until the chat closes.
 func (c *Chat) keptFilesLoop() {
 	k := keeper{chat: c, authors: map[*entry]string{}, proofs: map[*entry]*proof{}}
 	var isSlow map[string]bool

@@ -123,10 +123,16 @@ func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 	}
 	defer f.Close() // opened read-only
 	digest := f.Entry().SHA256
-	if t, ok := f.(interface{ IsTouched() bool }); ok && t.IsTouched() { // an edit may have kept size and time
+	if isTouched(f) { // an edit may have kept size and time
 		digest, err = b.senders.ReadDigest(ctx, name)
 	}
 	return err == nil && b.senders.Get(name).Covers(digest)
+}
+
+// isTouched reports whether the change time of a file differs from that when it was hashed.
+func isTouched(f filemq.Content) bool {
+	t, isOnDisk := f.(interface{ IsTouched() bool })
+	return isOnDisk && t.IsTouched()
 }
 
 // alwaysReadBelow is the size, in bytes, below which reading a file is cheap enough not to rely on its times.

@@ -60,7 +60,7 @@ func TestOnlyASenderThatMayPublishANameCanConfirmItsContent(t *testing.T) {
 		check.Eventually(t, "gw is connected", func() bool { _, ok := c.at.node.Peer(gw.node.ID()); return ok })
 		guess := func(text string) (bool, error) {
 			f := hooks.File{Name: c.name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
-			return hooks.Of(c.at.Content).Inbox.Has(t.Context(), gw.node.ID(), f)
+			return hooks.Of(c.at.Content).Inbox.Has(t.Context(), gw.node.ID(), f, nil)
 		}
 		right, rightErr := guess("secret")
 		_, wrongErr := guess("wrong")
@@ -84,7 +84,7 @@ func TestAnotherUsersFileInAStickyInboxIsNotConfirmed(t *testing.T) {
 	image := hooks.File{Name: "image", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("public")))}
 	for _, sticky := range []fs.FileMode{fs.ModeSticky, 0} {
 		hosttest.Chmod(t, bob.inbox, 0o777|sticky)
-		has, _ := hooks.Of(bob.Content).Inbox.Has(t.Context(), ann.node.ID(), image)
+		has, _ := hooks.Of(bob.Content).Inbox.Has(t.Context(), ann.node.ID(), image, nil)
 		check.Equal(t, "it is confirmed in a directory with "+sticky.String(), has, sticky == 0)
 	}
 }

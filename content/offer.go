@@ -13,7 +13,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -30,13 +29,10 @@ const maxOffer = 64 << 10
 // offer is the JSON message that offers a file to one peer.
 type offer struct {
 	File   string `json:"file"`
-	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
 	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
-	offeredModes
+	attributes
 	Dirs []offeredDir `json:"dirs,omitempty"`
-	// Time is the modification time: see framing.FileTime. Only a publisher of a whole tree sends it.
-	Time *int64 `json:"mtime,omitempty"`
 }
 
 // offeredDir is an empty directory that is offered with a file.
@@ -44,21 +40,6 @@ type offeredDir struct {
 	Name string `json:"name"`
 	offeredModes
 }
-
-// offeredModes contains filemq.Entry.Modes. Group IDs have their own field, which a receiver may ignore.
-type offeredModes struct {
-	Plain      string `json:"modes,omitempty"`       // without group IDs
-	WithGroups string `json:"group_modes,omitempty"` // only if it differs
-}
-
-func offerModes(modes string) offeredModes {
-	if plain := framing.ModesWithoutGroups(modes); plain != modes {
-		return offeredModes{plain, modes}
-	}
-	return offeredModes{Plain: modes}
-}
-
-func (m offeredModes) modes() string { return cmp.Or(m.WithGroups, m.Plain) }
 
 // Offer returns a message that describes the current version of a file published with Publish. To
 // deliver the file to a single peer, send the message to that peer's [OfferService], in a service
@@ -130,10 +111,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	if err := c.serve(false); err != nil {
 		return nil, err
 	}
-	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, c.dirs.ownModes(&is))), dirs, nil}
-	if c.isArchive() {
-		o.Time = new(framing.FileTime(is.ModTime))
-	}
+	o := offer{name, is.SHA256.String(), c.port(), c.attributesOf(&is), dirs}
 	text, err := o.fit()
 	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
 		c.log.Warn("too many empty directories for an offer: publish without --to to send all of them", "omitted", omitted)
@@ -161,20 +139,12 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		return fmt.Errorf("%w: the offer exceeds %d bytes", ErrNotTaken, maxOffer)
 	}
 	var o offer
-	want := filemq.Entry{}
 	err := json.Unmarshal(text, &o)
 	digest, hexErr := hex.DecodeString(o.SHA256)
 	hasOnlyDirs := o.File == "" && len(o.Dirs) > 0
-	hasFile := hexErr == nil && len(digest) == len(want.SHA256) && o.Size >= 0 && o.Port != 0
+	hasFile := hexErr == nil && len(digest) == len(filemq.SHA256{}) && o.Size >= 0 && o.Port != 0
 	if err != nil || (!hasFile && !hasOnlyDirs) {
 		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
-	}
-	want.Path = path.Base(o.File)
-	want.Size = o.Size
-	copy(want.SHA256[:], digest)
-	want.Modes = o.modes()
-	if o.Time != nil {
-		want.ModTime = framing.ParseFileTime(*o.Time)
 	}
 	p, connected := c.node.Peer(from)
 	switch {
@@ -197,7 +167,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		return in.confirmDirs(ctx, o.Dirs)
 	}
 	in.takeDirs(ctx, o.Dirs)
-	return c.take(ctx, &p, in, &o, want)
+	return c.take(ctx, &p, in, &o, o.entry(path.Base(o.File), filemq.SHA256(digest)))
 }
 
 // takeDirs creates the empty directories of an offer. A failure is reported, but does not affect the file.

@@ -161,7 +161,7 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 	return v.c.rightsOf(&p).refusal(name)
 }
 
-func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, error) {
+func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File, description []byte) (bool, error) {
 	p, connected := v.c.node.Peer(from)
 	if !connected {
 		return false, zyre.ErrUnknownPeer
@@ -174,8 +174,12 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 	if in.isFree(v.Path(f)) {
 		return false, in.Moved()
 	}
-	if has, err := in.confirm(ctx, v.Path(f), want); has || err != nil {
-		return has, err
+	has, err := in.confirm(ctx, v.Path(f), want)
+	if has {
+		err = in.applyDescription(ctx, v.Path(f), f, description)
+	}
+	if has || err != nil {
+		return err == nil, err
 	}
 	in.requestAgain(ctx, v.Path(f))
 	return false, cmp.Or(in.precheck(ctx, v.Path(f), want), in.Moved())

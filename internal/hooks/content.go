@@ -35,6 +35,8 @@ type Content struct {
 	// With isPartial, it does not wait for the files that are still being hashed. The sequence ends when
 	// ctx is done or the Content is closed.
 	Published func(ctx context.Context, isPartial bool) iter.Seq[[]File]
+	// Describe returns the size, modes and time of a published file as JSON, or nil if the file has changed.
+	Describe func(ctx context.Context, f File) []byte
 	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld
 	// from these peers, or from any if there are none.
 	Resume func(peers ...zre.ID)
@@ -197,7 +199,8 @@ type Inbox interface {
 	Expects(from zre.ID, key curve.Key, f File) error
 	// Has reads the file and reports whether it has the content of f, and is flushed. It returns an error
 	// if the peer is not allowed to store that content under that name. It requests a removed file again.
-	Has(ctx context.Context, from zre.ID, f File) (bool, error)
+	// It applies a result of Content.Describe, which may be empty, to a file that has the content.
+	Has(ctx context.Context, from zre.ID, f File, description []byte) (bool, error)
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f File) error
 	// Resubscribe makes a publisher announce its files again soon. It does not block.

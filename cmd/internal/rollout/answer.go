@@ -42,7 +42,11 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 		var check *engine.Check
 		r.apply(func() { check = r.engine.Examine(q, i) })
 		if check != nil {
-			found := r.inspect(ctx, call.Caller, check.File) // hashes the file, so not under the lock
+			var description []byte
+			if i < len(req.Attributes) {
+				description = req.Attributes[i]
+			}
+			found := r.inspect(ctx, call.Caller, check.File, description) // hashes the file, so not under the lock
 			r.apply(func() { r.engine.Checked(check, found) })
 		}
 	}
@@ -100,9 +104,9 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 }
 
 // inspect looks for a file on the disk.
-func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) (found engine.Finding) {
+func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File, description []byte) (found engine.Finding) {
 	var err error
-	found.Intact, err = r.inbox.Has(ctx, from, file)
+	found.Intact, err = r.inbox.Has(ctx, from, file, description)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrUnknownPeer) { // otherwise, the publisher has left
 		found.Problem = console.WithoutPackages(err.Error()) + Advice(err)
 	}

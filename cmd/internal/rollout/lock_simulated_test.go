@@ -185,6 +185,6 @@ func TestALinkInPlaceOfAParentIsNotFollowed(t *testing.T) {
 		linked := fileWith("a/fw", "v1")
 		_, err := lamp.receiver.openVerified(linked)
 		check.Equal(t, "opened", err == nil, false)
-		check.Equal(t, "missing", lamp.receiver.inspect(t.Context(), zyre.ID{}, linked).Missing, true)
+		check.Equal(t, "missing", lamp.receiver.inspect(t.Context(), zyre.ID{}, linked, nil).Missing, true)
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -50,6 +51,9 @@ type Request struct {
 	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
 	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the fields above are ignored
 
+	// Attributes is empty, or has the result of hooks.Content.Describe for each file.
+	Attributes []json.RawMessage `json:"attributes,omitempty"`
+
 	// Reinstall is engine.Query.Reinstall. It is sent only to receivers in ReinstallGroup.
 	Reinstall bool `json:"reinstall,omitempty"`
 
@@ -71,7 +75,7 @@ type Request struct {
 
 func parseRequest(body []byte) (req Request, err error) {
 	var lists struct {
-		Files, Offers ShortList
+		Files, Offers, Attributes ShortList
 	}
 	err = UnmarshalChecked(body, &lists, &req)
 	isOrder := req.Dirs != nil || req.Fetch != 0
@@ -121,6 +125,13 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	req.Files = files
 	req.Run = c.runID
 	req.Offers = c.publisher.offersTo(peer.Key, files)
+	// A receiver that has the content would otherwise confirm it before FILEMQ has brought the modes. A standing
+	// offer leaves them to FILEMQ, because a slow query could undo a later change.
+	if !req.OrderOnly && !c.publisher.Stay {
+		for _, f := range files {
+			req.Attributes = append(req.Attributes, hooks.Of(c.publisher.content).Describe(ctx, f))
+		}
+	}
 	var list listFunc
 	if req.Expected || !c.isSelective {
 		list = sync.OnceValues(func() (itemsByName, error) { return c.inventory(ctx, peer) })

@@ -314,6 +314,11 @@ func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry, modes []disk
 // directories. If the entry is an empty directory, SetModes creates it, but does not flush it. A file
 // with hard links is replaced with a copy first.
 func (s *Store) SetModes(ctx context.Context, e filemq.Entry, terms fileguard.Terms) error {
+	unlock, err := s.chmods.Lock(ctx, e.Path)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	// An adopted file keeps its time for as long as it has other names, which may be the user's. A new mode separates it.
 	if r := terms.Receipts; r != nil && r.Get(e.Path).WasLinked && r.HasHardLinks(e.Path) {
 		modes := e

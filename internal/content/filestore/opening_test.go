@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -153,4 +154,16 @@ func TestAChangeOfModeDoesNotFollowALinkThatReplacesTheFile(t *testing.T) {
 		l.s.names.Unlock()
 		l.want(map[string]string{"d/b": openCopy})
 	}
+}
+
+// A query and a subscription both bring the new mode.
+func TestConcurrentChangesOfModeSeparateACopyOnce(t *testing.T) {
+	l := newOpeningLab(t)
+	check.NoError(t, os.Link(filepath.Join(l.dir, "d/b"), filepath.Join(l.dir, "snapshot")))
+	var changes sync.WaitGroup
+	for range 8 {
+		changes.Go(func() { l.chmod("d/b", "755/600") })
+	}
+	changes.Wait()
+	l.want(map[string]string{"d/b": closedCopy, "snapshot": openCopy})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/base/goroutine"
 	"github.com/zyremesh/go-zyre/internal/base/loglimit"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
@@ -40,6 +41,7 @@ type Store struct {
 	index    *index
 	commits  commitQueue
 	flushed  flushedDirs
+	chmods   goroutine.KeyedMutex // by name, for SetModes: only one call at a time can separate a file
 
 	partTracking   disk.Tracking // that of a file from partDir
 	isFollowed     atomic.Bool   // Changes has been called

@@ -1,0 +1,50 @@
+//go:build unix
+
+package content_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func TestOnlyTheSenderOfAFileChangesItsModeWithAQuery(t *testing.T) {
+	t.Parallel()
+	m := &mesh{t: t, secret: "a secret of the described files"}
+	var opt content.Options
+	hooks.Of(&opt).Preserve = true
+	bob := m.attach(m.node("bob"), opt)
+	ann := m.attach(m.node("ann"), content.Options{})
+	cat := m.attach(m.node("cat"), content.Options{Unlisted: true})
+	source, copied := file(t, "x"), filepath.Join(bob.inbox, "f")
+	hosttest.Chmod(t, source, 0o600)
+	ann.must(ann.Publish(source, "f"))
+	bob.until(content.Delivered, "f")
+	check.Eventually(t, "cat is connected", func() bool { _, ok := bob.node.Peer(cat.node.ID()); return ok })
+	f := hooks.File{Name: "f", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("x")))}
+	const executable = `{"size":1,"modes":"700"}`
+	for _, c := range []struct {
+		from              *station
+		description, mode string
+		isConfirmed       bool
+	}{
+		{cat, executable, "-rw-------", true},
+		{ann, "null", "-rw-------", true},
+		{ann, `{"size":1,"modes":700}`, "-rw-------", false},
+		{ann, executable, "-rwx------", true},
+	} {
+		has, err := hooks.Of(bob.Content).Inbox.Has(t.Context(), c.from.node.ID(), f, []byte(c.description))
+		check.Equal(t, c.description+" is confirmed", has, c.isConfirmed)
+		check.Equal(t, c.description+" has an error", err != nil, !c.isConfirmed)
+		check.Equal(t, "the mode after "+c.description, hosttest.Mode(copied), c.mode)
+	}
+	check.Equal(t, "the description", string(hooks.Of(ann.Content).Describe(t.Context(), f)) != "", true)
+	other := hooks.File{Name: "f", SHA256: fmt.Sprintf("%064d", 1)}
+	check.Equal(t, "the description of another version", string(hooks.Of(ann.Content).Describe(t.Context(), other)), "")
+}

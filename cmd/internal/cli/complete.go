@@ -48,14 +48,10 @@ var flagWords = map[string]Words{
 	"endpoint": ofEachPeer(func(p zyre.Peer) string { return p.Endpoint }),
 }
 
-// completeFlags completes the values of cmd's flags with names from the mesh.
-func (f *MeshFlags) completeFlags(cmd *cobra.Command) {
-	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		value, _ := pflag.UnquoteUsage(flag)
-		if words := flagWords[value]; words != nil {
-			_ = cmd.RegisterFlagCompletionFunc(flag.Name, f.completion(words)) // fails for unknown flags only
-		}
-	})
+// headerValue is the value of --header. Through it, a completion finds the MeshFlags of a command.
+type headerValue struct {
+	*listValue
+	mesh *MeshFlags
 }
 
 // pathArgument matches the usage of commands with an argument that is a path.
@@ -64,27 +60,32 @@ var pathArgument = regexp.MustCompile(`FILE|DIR|SRC|PLAN|KEYRING|COMMAND`)
 // pathPlaceholders are the names that the help gives to flag values that are paths.
 var pathPlaceholders = []string{"file", "directory", "program", "DIR:ALIAS"}
 
-// completeArguments sets up the completions that do not need the mesh, for cmd and its subcommands. It offers
-// files only where a path is expected.
+// completeArguments sets up the completions of cmd and its subcommands, offering files only where a path is expected.
+// Call it only for a completion request, because cobra never releases a command whose flags have completions.
 func completeArguments(cmd *cobra.Command) {
 	if !cmd.HasSubCommands() && cmd.ValidArgsFunction == nil && !pathArgument.MatchString(cmd.Use) {
 		cmd.ValidArgsFunction = cobra.NoFileCompletions
 	}
-	completeOther(cmd)
+	completeFlags(cmd)
 	for _, sub := range cmd.Commands() {
 		completeArguments(sub)
 	}
 }
 
-// completeOther sets up completion for the remaining flags of cmd, offering files only for paths. It also
-// joins each flag's help into one line, which is how shells display it.
-func completeOther(cmd *cobra.Command) {
+// completeFlags completes the values of cmd's flags, and joins each flag's help into one line, as shells display it.
+func completeFlags(cmd *cobra.Command) {
+	var header headerValue
+	if flag := cmd.Flags().Lookup("header"); flag != nil {
+		header, _ = flag.Value.(headerValue)
+	}
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		words := cobra.NoFileCompletions
 		value, usage := pflag.UnquoteUsage(flag)
 		flag.Usage = strings.ReplaceAll(usage, "\n", " ")
 		_, isPath := flag.Value.(*pathValue)
 		switch {
+		case header.mesh != nil && flagWords[value] != nil:
+			words = header.mesh.completion(flagWords[value])
 		case flag.Name == "log-level":
 			words = cobra.FixedCompletions([]string{"debug", "info", "warn", "error", "off"}, cobra.ShellCompDirectiveNoFileComp)
 		case flag.Name == "interface":
@@ -98,7 +99,7 @@ func completeOther(cmd *cobra.Command) {
 		case isPath || slices.Contains(pathPlaceholders, value):
 			return
 		}
-		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for flags that completeFlags has registered
+		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for unknown flags only
 	})
 }
 

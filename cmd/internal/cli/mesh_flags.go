@@ -100,7 +100,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs.IntVarP(&f.Port, "port", "p", 5670, "UDP `port` for discovery beacons, which must be the same on all nodes; -1 disables beacons")
 	NamesVar(fs, &f.Groups, "group", "g", "join this `group`; may be repeated")
 	NamesVar(fs, &f.contest, "contest", "", "join this `group` and take part in its leader\nelection; may be repeated")
-	fs.Var((*listValue)(&f.headers), "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
+	fs.Var(headerValue{(*listValue)(&f.headers), f}, "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
 	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with this cluster `name` or none, to keep several meshes on one network apart")
 	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons").Positive()
 	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`").Positive()
@@ -120,7 +120,6 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	LogLevelVar(fs, &f.LogLevel, "warn")
 	JSONVar(fs, &f.JSON)
 	BindVariables(cmd, "name", "port", "cluster", "low-power", "leaf")
-	f.completeFlags(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) {
 		if !own[flag.Name] {
 			_ = fs.SetAnnotation(flag.Name, meshAnnotation, nil) // fails for unknown flags only

@@ -153,14 +153,6 @@ func (d *Directory) evictContact() {
 	delete(d.contacts, first.Node)
 }
 
-// Contact returns the contact with an ID.
-func (d *Directory) Contact(id zyre.ID) (_ Contact, isKnown bool) {
-	if contact := d.contacts[id]; contact != nil {
-		return *contact, true
-	}
-	return Contact{}, false
-}
-
 // Contacts returns copies of all contacts, in any order. Those who are online count as seen now.
 func (d *Directory) Contacts() (all []*Contact) {
 	for id, contact := range d.contacts {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/chat/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -50,8 +51,7 @@ func TestNoticeTopicsAreLimited(t *testing.T) {
 }
 
 func (f *fixture) isContact(id zyre.ID) bool {
-	_, isKnown := f.people.Contact(id)
-	return isKnown
+	return slices.ContainsFunc(f.people.Contacts(), func(c *people.Contact) bool { return c.Node == id })
 }
 
 func TestContactsAreLimited(t *testing.T) {

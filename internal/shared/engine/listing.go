@@ -78,14 +78,8 @@ func (m *Map) scanKeys(prefix string, pause Pause) (keys []string) {
 	return keys
 }
 
-// Differing returns the response to a sync request: the entries bound to this member, and then the
-// entries of the buckets whose digests differ, each in stamp order.
-func (m *Map) Differing(request []byte) ([]*Entry, error) {
-	entries, _, err := m.ListDiffering(request, neverPause)
-	return entries, err
-}
-
-// ListDiffering is like Differing, but works in slices. It also returns the number of keys that it has visited.
+// ListDiffering returns the response to a sync request: the entries bound to this member, and then the entries of the
+// buckets whose digests differ, each in stamp order. It works in slices, and also returns how many keys it has visited.
 func (m *Map) ListDiffering(request []byte, pause Pause) (entries []*Entry, visited int, err error) {
 	if len(request) != 0 && len(request) != digestSize {
 		return nil, 0, fmt.Errorf("malformed request: expected 0 or %d bytes", digestSize)

@@ -44,7 +44,7 @@ func TestAListingPausesAndSurvivesWrites(t *testing.T) {
 
 	request := bytes.Repeat([]byte{1}, digestSize)
 	copy(request, m.Digests()[:8]) // bucket 0, which is also the field of an entry that has not been hashed
-	wanted, _ := m.Differing(request)
+	wanted, _, _ := m.ListDiffering(request, neverPause)
 	entries, _, _ := m.ListDiffering(request, pause)
 	listed := map[string]bool{}
 	for _, e := range entries {

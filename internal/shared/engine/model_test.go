@@ -69,7 +69,7 @@ func (w *world) met(a *member) {
 // sync copies b's missing entries to member a, and reports a's clock to b.
 func (w *world) sync(a, b *member) {
 	b.Clock(b.wall(w), a.id, a.wall(w))
-	entries, err := b.Differing(a.Digests())
+	entries, _, err := b.ListDiffering(a.Digests(), neverPause)
 	if err != nil {
 		w.t.Fatal(err)
 	}

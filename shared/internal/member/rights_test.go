@@ -41,7 +41,7 @@ func (s *script) roster(verb string, l *enginetest.Line) bool {
 		s.m.SetRules(s.now, func(key curve.Key) Rights { return policy.OnMap(key, "m") })
 	case "holds": // PEER ENTRY...: it has these entries, knows no rules, and answers the call
 		c := s.call("sync", l.Word())
-		entries, err := s.holding(c.To, l.Rest()).Differing(c.Digests)
+		entries, _, err := s.holding(c.To, l.Rest()).ListDiffering(c.Digests, func(work func()) { work() })
 		l.Check(err)
 		s.say("%s answers with %d entries", c.To, len(entries))
 		for _, e := range entries {

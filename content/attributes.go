@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/framing"
 	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -64,22 +65,24 @@ func (c *Content) describe(ctx context.Context, f hooks.File) (text []byte) {
 	if err != nil {
 		return nil
 	}
-	defer file.Close() // opened read-only
+	defer file.Close()                                                        // opened read-only
 	if e := file.Entry(); e.SHA256.String() == f.SHA256 && !isTouched(file) { // Otherwise, its mode may be outdated.
 		text, _ = json.Marshal(c.attributesOf(&e)) // It has only numbers and strings.
 	}
 	return text
 }
 
-// applyDescription applies a result of describe to the copy at name. It does nothing without one.
+// applyDescription applies a result of describe, if there is one, to the sender's copy at name.
 func (b *inbox) applyDescription(ctx context.Context, name string, f hooks.File, text []byte) error {
-	var a *attributes
-	if len(text) == 0 {
+	const maxLength = 4 << 10 // The store keeps the modes in memory. Like FILEMQ, it ignores oversized ones.
+	if len(text) == 0 || len(text) > maxLength || !b.owns(name) {
 		return nil
 	}
-	if err := json.Unmarshal(text, &a); err != nil || a == nil {
+	var a *attributes
+	if err := json.Unmarshal(text, &a); err != nil || a == nil || disk.AreDirModes(a.modes()) {
 		return err
 	}
 	b.groupDir = strings.TrimSuffix(name, f.Name)
+	b.isQuery = true
 	return b.SetModes(ctx, a.entry(f.Name, fileguard.Receipt{SHA256: f.SHA256}.Digest()))
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
@@ -16,17 +17,18 @@ import (
 
 func TestOnlyTheSenderOfAFileChangesItsModeWithAQuery(t *testing.T) {
 	t.Parallel()
-	m := &mesh{t: t, secret: "a secret of the described files"}
+	m := &mesh{t: t}
 	var opt content.Options
 	hooks.Of(&opt).Preserve = true
 	bob := m.attach(m.node("bob"), opt)
 	ann := m.attach(m.node("ann"), content.Options{})
 	cat := m.attach(m.node("cat"), content.Options{Unlisted: true})
+	later := m.attach(m.node("ann"), content.Options{Unlisted: true}) // another process of the same sender
 	source, copied := file(t, "x"), filepath.Join(bob.inbox, "f")
 	hosttest.Chmod(t, source, 0o600)
 	ann.must(ann.Publish(source, "f"))
 	bob.until(content.Delivered, "f")
-	check.Eventually(t, "cat is connected", func() bool { _, ok := bob.node.Peer(cat.node.ID()); return ok })
+	check.Eventually(t, "all are connected", func() bool { return len(bob.node.Peers()) == 3 })
 	f := hooks.File{Name: "f", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("x")))}
 	const executable = `{"size":1,"modes":"700"}`
 	for _, c := range []struct {
@@ -35,9 +37,12 @@ func TestOnlyTheSenderOfAFileChangesItsModeWithAQuery(t *testing.T) {
 		isConfirmed       bool
 	}{
 		{cat, executable, "-rw-------", true},
-		{ann, "null", "-rw-------", true},
-		{ann, `{"size":1,"modes":700}`, "-rw-------", false},
-		{ann, executable, "-rwx------", true},
+		{ann, executable, "-rw-------", true}, // Its transfer may be newer than its query.
+		{later, "null", "-rw-------", true},
+		{later, `{"size":1,"modes":700}`, "-rw-------", false},
+		{later, `{"size":1,"modes":"700/"}`, "-rw-------", true},
+		{later, `{"size":1,"modes":"` + strings.Repeat("700/", 2000) + `700"}`, "-rw-------", true},
+		{later, executable, "-rwx------", true},
 	} {
 		has, err := hooks.Of(bob.Content).Inbox.Has(t.Context(), c.from.node.ID(), f, []byte(c.description))
 		check.Equal(t, c.description+" is confirmed", has, c.isConfirmed)

@@ -29,6 +29,7 @@ type inbox struct {
 	groupDir    string          // "@group/", or "" for public files
 	offered     string          // store name of the offered file, or "" if this is not an offer
 	isPrivate   bool            // the files are sent only to this node, which must not pass them on
+	isQuery     bool            // the modes come from a query, which the sender's subscription can overtake
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
 	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files

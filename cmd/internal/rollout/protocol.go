@@ -125,9 +125,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	req.Files = files
 	req.Run = c.runID
 	req.Offers = c.publisher.offersTo(peer.Key, files)
-	// A receiver that has the content would otherwise confirm it before FILEMQ has brought the modes. A standing
-	// offer leaves them to FILEMQ, because a slow query could undo a later change.
-	if !req.OrderOnly && !c.publisher.Stay {
+	if !req.OrderOnly { // A receiver that has the content would otherwise confirm it before FILEMQ has brought the modes.
 		for _, f := range files {
 			req.Attributes = append(req.Attributes, hooks.Of(c.publisher.content).Describe(ctx, f))
 		}

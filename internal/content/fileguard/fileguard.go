@@ -47,6 +47,9 @@ type Terms struct {
 	MayBeSecret func(name string) bool
 	// BeforeRename can veto a rename that makes room for a file whose name has changed only in case.
 	BeforeRename func(Rename) error
+	// Run identifies the sender's process. Modes that MayBeOutdated never replace others from the same process.
+	Run           string
+	MayBeOutdated bool
 }
 
 // DirOwner returns Owner, or its default.

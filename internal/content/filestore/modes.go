@@ -356,10 +356,12 @@ func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry, terms *file
 	}
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
-	if err != nil || !s.files.isFile(info.Mode()) {
+	last, isAnnounced := s.openings.announced[e.Path]
+	isOvertaken := terms.MayBeOutdated && isAnnounced && last.Value().run == terms.Run
+	if err != nil || !s.files.isFile(info.Mode()) || isOvertaken {
 		return nil, nil
 	}
-	withheld := s.noteModes(e.Path, e.Modes)
+	withheld := s.noteModes(e.Path, e.Modes, terms.Run)
 	isSame := r != nil && r.entry.SameContent(&e) && (!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
 	switch {
 	case !isSame:

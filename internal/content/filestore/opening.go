@@ -20,13 +20,16 @@ const enterBits fs.FileMode = 0o011
 
 // openings is guarded by Store.names. Its zero value is not ready: see newOpenings.
 type openings struct {
-	announced map[string]unique.Handle[string] // the last filemq.Entry.Modes of each copy
+	announced map[string]unique.Handle[announcement] // the last one of each copy
 	closed    map[string]closedFile
 	dirs      map[string]opening
 }
 
+// An announcement is a filemq.Entry.Modes, and the fileguard.Terms.Run that it came with.
+type announcement struct{ modes, run string }
+
 func newOpenings() openings {
-	return openings{announced: map[string]unique.Handle[string]{}, closed: map[string]closedFile{}, dirs: map[string]opening{}}
+	return openings{announced: map[string]unique.Handle[announcement]{}, closed: map[string]closedFile{}, dirs: map[string]opening{}}
 }
 
 // An opening is a directory whose copies have been closed.
@@ -49,16 +52,16 @@ func (o *openings) isOnlyClosed(name string, before, now stamp) bool {
 
 // noteModes records the modes with which the present content of a copy is announced, and returns the permissions that
 // an opening has taken from it. The caller must hold names.
-func (s *Store) noteModes(name, modes string) (withheld fs.FileMode) {
+func (s *Store) noteModes(name, modes, run string) (withheld fs.FileMode) {
 	if !s.preservesModes() {
 		return 0
 	}
 	o := &s.openings
 	if len(o.announced) > 2*s.index.count() {
-		maps.DeleteFunc(o.announced, func(name string, _ unique.Handle[string]) bool { return !s.index.has(name) })
+		maps.DeleteFunc(o.announced, func(name string, _ unique.Handle[announcement]) bool { return !s.index.has(name) })
 		maps.DeleteFunc(o.closed, func(name string, _ closedFile) bool { return !s.index.has(name) })
 	}
-	o.announced[name] = unique.Make(modes)
+	o.announced[name] = unique.Make(announcement{modes, run})
 	withheld = o.closed[name].bits
 	delete(o.closed, name)
 	return withheld
@@ -66,11 +69,11 @@ func (s *Store) noteModes(name, modes string) (withheld fs.FileMode) {
 
 // announcedIn returns the permissions that a copy was announced with, for the classes that could then enter dir.
 func (o *openings) announcedIn(dir, name string) fs.FileMode {
-	text, isKnown := o.announced[name]
+	last, isKnown := o.announced[name]
 	if !isKnown {
 		return 0
 	}
-	modes := disk.ParseModes(text.Value())
+	modes := disk.ParseModes(last.Value().modes)
 	if level := strings.Count(name[len(dir):], "/"); level < len(modes) {
 		return modes[0].Mode & (modes[level].Mode & enterBits * 0o7)
 	}
@@ -159,7 +162,7 @@ func (s *Store) reopenEdited(terms *fileguard.Terms, name string, modes []disk.A
 
 // noteCommit handles a file that has just replaced any copy that kept its directories closed. The caller must hold names.
 func (s *Store) noteCommit(c *pendingCommit) {
-	s.noteModes(c.entry.Path, c.part.modes)
+	s.noteModes(c.entry.Path, c.part.modes, c.terms.Run)
 	if len(s.openings.dirs) == 0 {
 		return
 	}

@@ -165,5 +165,6 @@ func TestConcurrentChangesOfModeSeparateACopyOnce(t *testing.T) {
 		changes.Go(func() { l.chmod("d/b", "755/600") })
 	}
 	changes.Wait()
+	l.chmod("d/missing", "755/600")
 	l.want(map[string]string{"d/b": closedCopy, "snapshot": openCopy})
 }

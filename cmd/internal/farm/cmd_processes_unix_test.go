@@ -105,7 +105,9 @@ func TestLiveLinesNameTheirJob(t *testing.T) {
 	long := "echo one; printf two # " + strings.Repeat("é", 40)
 	_, out, _ := p.call("echo a >&2\n"+long, "--live")
 	prefix := "[2 …" + strings.Repeat("é", 40) + "] "
-	p.wantParts(out, "[1 echo a >&2] a\n", "=== ok echo a", prefix+"one\n", prefix+"two\n=== ok echo one")
+	p.wantParts(out, "[1 echo a >&2] a\n", "=== ok echo a", prefix+"one\n")
+	_, afterLastLine, _ := strings.Cut(out, prefix+"two\n") // The lines of the other job can come in between.
+	p.wantParts(afterLastLine, "=== ok echo one")
 	if strings.Count(out, "\n") != 5 {
 		t.Errorf("output was repeated:\n%s", out)
 	}

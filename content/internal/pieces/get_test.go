@@ -61,7 +61,7 @@ func TestPublisherReconnects(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(40)
 	left := &budget{left: e.Size/2 + chunk, shut: make(chan struct{})}
-	alice.opened = func(c filemq.Content) filemq.Content { return &gate{c, left} }
+	alice.wrapContent(func(c filemq.Content) filemq.Content { return &gate{c, left} })
 	close(left.shut)
 	again := newPeer(t, true)
 	again.publish(40)
@@ -116,7 +116,7 @@ func TestReceiverServesACompletedFile(t *testing.T) {
 	data, e := alice.publish(20)
 	size := int64(len(data))
 	left := &budget{left: 2 * size, shut: make(chan struct{})} // for one copy, and for the digests that the second receiver requests
-	alice.opened = func(c filemq.Content) filemq.Content { return &gate{c, left} }
+	alice.wrapContent(func(c filemq.Content) filemq.Content { return &gate{c, left} })
 	bob := newPeer(t, false).get(e, nil)
 	bob.run(t.Context(), alice)
 	bob.has(data)
@@ -137,7 +137,7 @@ func TestHalvesAreExchangedWithoutAPublisher(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(30)
 	left := &budget{left: int64(len(data)), shut: make(chan struct{})}
-	alice.opened = func(c filemq.Content) filemq.Content { return &gate{c, left} }
+	alice.wrapContent(func(c filemq.Content) filemq.Content { return &gate{c, left} })
 	layout := swarm.LayoutOf(e.Size)
 	var both []*getting
 	for half := range 2 {
@@ -228,7 +228,7 @@ func TestWithoutPiecesOrPublisher(t *testing.T) {
 	}
 	// The publisher leaves after half of the file.
 	left := &budget{left: e.Size / 2, shut: make(chan struct{})}
-	alice.opened = func(c filemq.Content) filemq.Content { return &gate{c, left} }
+	alice.wrapContent(func(c filemq.Content) filemq.Content { return &gate{c, left} })
 	close(left.shut)
 	g := newPeer(t, false).get(e, nil)
 	g.run(t.Context(), alice)
@@ -245,7 +245,7 @@ func TestReceiversJoinDuringADownload(t *testing.T) {
 	size := int64(len(data))
 	left := &budget{left: size / 2, shut: make(chan struct{})}
 	opened := make(chan struct{})
-	alice.opened = func(c filemq.Content) filemq.Content { return &pause{c, left, opened} }
+	alice.wrapContent(func(c filemq.Content) filemq.Content { return &pause{c, left, opened} })
 	// Otherwise, alice may send bob the rest before she has computed the digests.
 	alice.file(fileID{e.Path, e.SHA256}).setDigests(sumsOf(t, data))
 	half := make(chan struct{})

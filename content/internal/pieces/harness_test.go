@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,9 +32,11 @@ type peer struct {
 	*Host
 	t     *testing.T
 	store *memstore.Store
-	// opened, if set, replaces the content that is served.
-	opened func(filemq.Content) filemq.Content
+	wrap  atomic.Pointer[func(filemq.Content) filemq.Content]
 }
+
+// wrapContent replaces the content that is served from now on.
+func (p *peer) wrapContent(wrap func(filemq.Content) filemq.Content) { p.wrap.Store(&wrap) }
 
 func newPeer(t *testing.T, publishes bool) *peer {
 	t.Helper()
@@ -42,8 +45,8 @@ func newPeer(t *testing.T, publishes bool) *peer {
 	p.Host, err = Listen(t.Context(), Config{Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 		Open: func(name string, _ filemq.SHA256) (filemq.Content, bool, error) {
 			c, err := p.store.Open(context.Background(), name)
-			if err == nil && p.opened != nil {
-				c = p.opened(c)
+			if wrap := p.wrap.Load(); err == nil && wrap != nil {
+				c = (*wrap)(c)
 			}
 			return c, publishes, err
 		}})

@@ -175,7 +175,7 @@ func TestPublisherSendsCorruptData(t *testing.T) {
 		"it says what the pieces are, and gives others": len(data),
 	} {
 		var reads atomic.Int64
-		alice.opened = func(c filemq.Content) filemq.Content { return &liar{c, &reads, int64(truth)} }
+		alice.wrapContent(func(c filemq.Content) filemq.Content { return &liar{c, &reads, int64(truth)} })
 		bob := newPeer(t, false)
 		if truth > 0 { // the publisher is asked for digests if a part has arrived
 			part, err := bob.store.Create(t.Context(), e)

@@ -42,7 +42,7 @@ func TestUnresponsivePublisherDoesNotBlockOthers(t *testing.T) {
 			carol.publish(5)
 			left := &budget{left: e.Size, shut: make(chan struct{})} // for the digests
 			defer close(left.shut)
-			alice.opened = func(c filemq.Content) filemq.Content { return &pause{c, left, left.shut} }
+			alice.wrapContent(func(c filemq.Content) filemq.Content { return &pause{c, left, left.shut} })
 			from := answerAs(t, mallory)
 			bob := newPeer(t, false)
 			bob.begin(e, data[:1000])

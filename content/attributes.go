@@ -65,8 +65,9 @@ func (c *Content) describe(ctx context.Context, f hooks.File) (text []byte) {
 	if err != nil {
 		return nil
 	}
-	defer file.Close()                                                        // opened read-only
-	if e := file.Entry(); e.SHA256.String() == f.SHA256 && !isTouched(file) { // Otherwise, its mode may be outdated.
+	defer file.Close() // opened read-only
+	// The entry of a touched file may have an outdated mode.
+	if e := file.Entry(); e.SHA256.String() == f.SHA256 && !isTouched(file) {
 		text, _ = json.Marshal(c.attributesOf(&e)) // It has only numbers and strings.
 	}
 	return text

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 
 // The receiver has the content already, so its answer is faster than its subscription. It then loses power.
 func TestAConfirmationCoversModesAndTimes(t *testing.T) {
+	defer syscall.Umask(syscall.Umask(0o022)) // so that the first copy is not private
 	modified := time.Unix(900_000_000, 0)
 	for name, c := range map[string]struct{ receive, publish string }{
 		"a private file":  {},

@@ -379,6 +379,7 @@ func (s *Store) setModesInPlace(ctx context.Context, e filemq.Entry, terms *file
 			err = s.changeFile(e.Path, info, rule)
 		}
 		if err != nil {
+			s.noteModes(e.Path, e.Modes, "") // No run has applied them, so a query must try again.
 			return info, err
 		}
 	}

@@ -168,3 +168,21 @@ func TestConcurrentChangesOfModeSeparateACopyOnce(t *testing.T) {
 	l.chmod("d/missing", "755/600")
 	l.want(map[string]string{"d/b": closedCopy, "snapshot": openCopy})
 }
+
+func TestAQueryRepeatsAChangeOfModeThatHasFailed(t *testing.T) {
+	l := newOpeningLab(t)
+	check.NoError(t, os.Link(filepath.Join(l.dir, "d/b"), filepath.Join(l.dir, "snapshot")))
+	e := announced("d/b", nil)
+	e.Modes = "700/600"
+	l.terms.Run = "second"
+	failing := l.terms
+	failing.Permit = func() error { return os.ErrPermission }
+	for _, isQuery := range []bool{false, true, true} {
+		failing.MayBeOutdated = isQuery
+		check.Equal(t, "the separation fails", errors.Is(l.s.SetModes(t.Context(), e, failing), os.ErrPermission), true)
+	}
+	l.terms.MayBeOutdated = true
+	l.chmod("d/b", e.Modes)
+	l.chmod("d/b", "700/644") // This one is outdated.
+	l.want(map[string]string{"d/b": closedCopy, "snapshot": openCopy})
+}

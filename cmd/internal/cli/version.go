@@ -11,7 +11,7 @@ import (
 
 // changelogVersion is the version of a build without a tag: the newest release in CHANGELOG.md, with "+dev"
 // if unreleased changes follow it. A test keeps the two in step.
-const changelogVersion = "v0.10.0+dev"
+const changelogVersion = "v0.11.0+dev"
 
 // commitDigits is the length of an abbreviated commit, as in Go's pseudo-versions.
 const commitDigits = 12

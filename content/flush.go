@@ -99,7 +99,10 @@ func (c *Content) flush(ctx context.Context, out *filestore.Store) (problems []s
 	if n := len(status.Changing); n > 0 {
 		problems = append(problems, "cannot send "+someFiles(nameOf(status.Changing[0]), n-1)+": it keeps changing")
 	}
-	if err = cmp.Or(err, poll(ctx, func() bool { return c.isServed(status.Revision) })); err != nil {
+	if err == nil {
+		err = poll(ctx, func() bool { return c.isServed(status.Revision) })
+	}
+	if err != nil {
 		return problems, err
 	}
 	w := &verdict.Wait{Began: time.Now(), Patience: flushPatience, Discovery: maxDiscoveryTime}

@@ -211,7 +211,8 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 		}
 	}
 	if len(created) > 0 {
-		first = cmp.Or(first, b.Store.AwaitFlushed(created...))
+		flushErr := b.Store.AwaitFlushed(created...)
+		first = cmp.Or(first, flushErr)
 	}
 	return cmp.Or(first, ctx.Err())
 }

@@ -47,7 +47,10 @@ func (t *Term) Update(ctx context.Context, f func(*Tx) error) error {
 	if w == nil || t.Context().Err() != nil {
 		return t.lostError()
 	}
-	if err := cmp.Or(ctx.Err(), w.await(ctx, 0)); err != nil {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := w.await(ctx, 0); err != nil {
 		return err
 	}
 	select {

@@ -87,7 +87,10 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 			b.mu.Lock()
 			b.answered(key)
 			b.mu.Unlock()
-			return answer, cmp.Or(b.explain(err), outcome(State(state), reason))
+			if err != nil {
+				return answer, b.explain(err)
+			}
+			return answer, outcome(State(state), reason)
 		}
 		if err := b.usable(ctx, forWriting); err != nil {
 			return nil, err

@@ -280,7 +280,8 @@ func (r *reader) take(in *readBuf, data []byte) error {
 	r.batch = nil
 	hasMoreAfterPing := b.Len() > r.beforePing || len(rest) > 0
 	if r.pingTTL != 0 && hasMoreAfterPing {
-		err = cmp.Or(err, r.setTTL(0))
+		ttlErr := r.setTTL(0)
+		err = cmp.Or(err, ttlErr)
 	}
 	var next *readBuf
 	if r.dec.decodeAgain {

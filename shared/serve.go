@@ -307,7 +307,8 @@ func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error)
 		}
 		end := lengthSize + int(binary.BigEndian.Uint32(rest))
 		sm.input(func(now mono.Time) {
-			refused = cmp.Or(refused, sm.machine.ReceivePut(now, caller, rest[lengthSize:end]))
+			err := sm.machine.ReceivePut(now, caller, rest[lengthSize:end]) // A refused entry does not stop the others.
+			refused = cmp.Or(refused, err)
 		})
 		rest = rest[end:]
 	}

@@ -76,7 +76,9 @@ func (h *host) suspend(ctx context.Context, length time.Duration) error {
 	if err := h.proc.Suspend(); err != nil {
 		return err
 	}
-	return cmp.Or(clock.Sleep(ctx, length), h.proc.Wake())
+	sleepErr := clock.Sleep(ctx, length)
+	wakeErr := h.proc.Wake() // A canceled run must not leave the process stopped.
+	return cmp.Or(sleepErr, wakeErr)
 }
 
 func idle(ctx context.Context, s *testbed, from time.Duration) error {

@@ -46,7 +46,7 @@ that file to --compare. Both runs must be from the same machine.`,
 	fs.BoolVar(&plan.Encrypted, "encrypted", false, "run only the encryption benchmarks")
 	cli.PathVar(fs, &plan.Compare, "compare", "compare the results with an earlier run saved in this `file`")
 	return printing(cmd, func(ctx context.Context, out *console.Printer) error {
-		if err := cmp.Or(findProgram("against", plan.Against), findProgram("against-curve", plan.AgainstCurve)); err != nil {
+		if err := cmp.Or(checkProgram("against", plan.Against), checkProgram("against-curve", plan.AgainstCurve)); err != nil {
 			return err
 		}
 		suite, err := NewSuite(plan, out, cmd.ErrOrStderr())
@@ -57,8 +57,8 @@ that file to --compare. Both runs must be from the same machine.`,
 	})
 }
 
-// findProgram returns a usage error if a flag is set and does not name a program.
-func findProgram(flag, program string) error {
+// checkProgram returns a usage error if a flag is set and does not name a program.
+func checkProgram(flag, program string) error {
 	if program == "" {
 		return nil
 	}

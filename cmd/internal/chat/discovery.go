@@ -80,7 +80,10 @@ func (c *Session) afterDiscovery(ctx context.Context, command func()) {
 		return
 	}
 	c.afterWait(command, func() error {
-		return cmp.Or(pollWhile(ctx, pollInterval, c.fanout.IsExpecting), c.awaitHistory(ctx))
+		if err := pollWhile(ctx, pollInterval, c.fanout.IsExpecting); err != nil {
+			return err
+		}
+		return c.awaitHistory(ctx)
 	})
 }
 

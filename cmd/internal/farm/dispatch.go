@@ -121,7 +121,11 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 		err = ErrInterrupted
 	}
 	stop()
-	err = cmp.Or(err, d.drain(running), d.reportInOrder(), d.awaitPreparations(ctx))
+	// Even after an error, every job that may have run is reported, and the workers clean up.
+	drainErr := d.drain(running)
+	reportErr := d.reportInOrder()
+	cleanupErr := d.awaitPreparations(ctx)
+	err = cmp.Or(err, drainErr, reportErr, cleanupErr)
 	o.Progress(d.status())
 	if cfg.Results != nil && d.admitted > 0 && err == nil {
 		d.warnUnmatched()
@@ -179,7 +183,9 @@ func (d *dispatcher) run(ctx context.Context) (err error) {
 			}
 			d.observer.Progress(d.status())
 			d.remind()
-			err = cmp.Or(d.reportInOrder(), d.reportStranded(), d.checkWorkers())
+			if err = d.reportInOrder(); err == nil {
+				err = cmp.Or(d.reportStranded(), d.checkWorkers())
+			}
 		case <-ctx.Done():
 		}
 	}

@@ -32,9 +32,11 @@ func (d *dispatcher) drain(ctx context.Context) (err error) {
 	for len(d.running) > 0 {
 		select {
 		case a := <-d.ended:
-			err = cmp.Or(err, d.finishAttempt(ctx, a))
+			finishErr := d.finishAttempt(ctx, a)
+			err = cmp.Or(err, finishErr)
 		case u := <-d.updates:
-			err = cmp.Or(err, d.applyUpdate(u))
+			updateErr := d.applyUpdate(u)
+			err = cmp.Or(err, updateErr)
 		}
 	}
 	for _, job := range d.queue {
@@ -45,7 +47,8 @@ func (d *dispatcher) drain(ctx context.Context) (err error) {
 		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
 			last.Reason = fmt.Sprintf("its worker was %s, and no other worker took over", last.fateOfWorker())
 		}
-		err = cmp.Or(err, d.giveUp(job))
+		reportErr := d.giveUp(job)
+		err = cmp.Or(err, reportErr)
 	}
 	return err
 }
@@ -72,7 +75,8 @@ func (d *dispatcher) awaitPreparations(ctx context.Context) (err error) {
 		case <-done:
 			return err
 		case u := <-d.updates:
-			err = cmp.Or(err, d.applyUpdate(u))
+			updateErr := d.applyUpdate(u)
+			err = cmp.Or(err, updateErr)
 		case <-slow:
 			if d.cfg.hasHooks() {
 				d.observer.Notice("waiting for " + d.cfg.cleanupName() + "; if you interrupt this command, the workers continue with it")

@@ -81,7 +81,8 @@ func (r *runReport) printText(heading string, result *Result) error {
 	if err == nil && last != '\n' {
 		err = value.Add([]byte("\n")) // Even after binary output, the next title must start on a new line.
 	}
-	return cmp.Or(err, value.End())
+	endErr := value.End()
+	return cmp.Or(err, endErr)
 }
 
 func (r *runReport) printRaw(result *Result) error {

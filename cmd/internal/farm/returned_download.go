@@ -135,5 +135,6 @@ func (d *returnDownload) discardIncomplete() {
 	}
 	_ = d.file.Close() // Its content is not needed.
 	d.file = nil
-	d.err = cmp.Or(d.err, d.dir.root.Remove(d.temporaryName()), fmt.Errorf("the transfer of %q was interrupted", d.name))
+	removeErr := d.dir.root.Remove(d.temporaryName())
+	d.err = cmp.Or(d.err, removeErr, fmt.Errorf("the transfer of %q was interrupted", d.name))
 }

@@ -101,7 +101,8 @@ func (d *dispatcher) reportInOrder() (err error) {
 		}
 		d.unreported = d.unreported[1:]
 		if next.final != nil {
-			err = cmp.Or(err, d.report(next.final))
+			reportErr := d.report(next.final)
+			err = cmp.Or(err, reportErr)
 		}
 	}
 	return err

@@ -127,7 +127,8 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	err = errors.Join(err, lifecycle.CloseInTime(c), open.close())
 	for _, ev := range feed.Rest() { // The next run does not report these files.
 		if isFileResult(ev) {
-			err = cmp.Or(err, out.file(&ev))
+			printErr := out.file(&ev)
+			err = cmp.Or(err, printErr)
 		}
 	}
 	return err

@@ -88,9 +88,11 @@ func printTables(out *console.Printer, rows []summaryRow) error {
 	if out.JSON || len(rows) == 0 {
 		return nil
 	}
-	err := console.WriteTable(out.W, table)
+	if err := console.WriteTable(out.W, table); err != nil {
+		return err
+	}
 	out.Linef("")
-	return cmp.Or(err, console.WriteTable(out.W, sums))
+	return console.WriteTable(out.W, sums)
 }
 
 // warnOfMixedVersions lists the devices that have installed the same content but run different versions.

@@ -1,7 +1,6 @@
 package mapcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -109,7 +108,10 @@ both.`,
 		if len(rec.Value) == 0 && !raw {
 			out.Linef("")
 		}
-		return cmp.Or(value.Add(rec.Value), value.End())
+		if err := value.Add(rec.Value); err != nil {
+			return err
+		}
+		return value.End()
 	})
 }
 

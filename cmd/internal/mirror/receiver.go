@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -113,7 +112,10 @@ func (r *Receiver) serve(ctx context.Context, call *service.Request) ([]byte, er
 	switch {
 	case err == nil:
 		part, err := json.Marshal(Report{Summary: summary})
-		return nil, cmp.Or(err, call.Send(ctx, part)) // A large result would arrive in several parts.
+		if err != nil {
+			return nil, err
+		}
+		return nil, call.Send(ctx, part) // A large result would arrive in several parts.
 	case errors.Is(err, filemq.ErrDeclined):
 		return nil, service.Fail(codeDeclined, err.Error())
 	case errors.Is(err, errUnreachable), errors.Is(err, context.Canceled), errors.Is(err, filestore.ErrMoved), errors.Is(err, fs.ErrClosed), errors.Is(err, zyre.ErrClosed):

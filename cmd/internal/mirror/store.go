@@ -275,7 +275,10 @@ func (a *applier) fetch(ctx context.Context, puts []tree.Put) error {
 	}
 	filestore.Each(ctx, deltas, min(maxDeltas, a.writers()), inPieces)
 	filestore.Each(ctx, large, min(maxLarge, a.writers()), inPieces)
-	return cmp.Or(ctx.Err(), a.stream(ctx, whole))
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return a.stream(ctx, whole)
 }
 
 var errNeeded = fmt.Errorf("another file needs the content that it would replace, and could not be stored: %w", fs.ErrExist)

@@ -77,8 +77,10 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	if err := cmp.Or(console.UnescapeFilters(c.cfg.Export), console.UnescapeFilters(c.cfg.Import), console.UnescapeFilters(c.cfg.ImportRetained)); err != nil {
-		return err
+	for _, filters := range [][]string{c.cfg.Export, c.cfg.Import, c.cfg.ImportRetained} {
+		if err := console.UnescapeFilters(filters); err != nil {
+			return err
+		}
 	}
 	c.cfg.Started = time.Now().UnixNano()
 	c.flags.ExtraHeaders = map[string]string{Header: c.cfg.Header()}

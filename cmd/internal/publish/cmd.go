@@ -1,7 +1,6 @@
 package publish
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,7 +123,10 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkCheck(&opt), refuseOpenMesh(flags, &opt)); err != nil {
+	if err := checkCheck(&opt); err != nil {
+		return err
+	}
+	if err := refuseOpenMesh(flags, &opt); err != nil {
 		return err
 	}
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
@@ -178,7 +180,10 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	if err == nil && !opt.Stay {
 		job.warnOfGrowth()
 	}
-	return cmp.Or(err, job.Omitted())
+	if err != nil {
+		return err
+	}
+	return job.Omitted()
 }
 
 // checkCheck rejects the flags that make no sense with --check.

@@ -183,7 +183,8 @@ func (p *Job) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 func (p *Job) interrupted(st content.Stats, out *transfer.Printer) error {
 	out.Clear()
 	_, err := p.follow(out, &st, time.Now())
-	err = cmp.Or(err, p.verdict(out))
+	unconfirmed := p.verdict(out) // The results are printed in any case.
+	err = cmp.Or(err, unconfirmed)
 	if isDone := err == nil && p.isComplete(); p.Stay || isDone {
 		return err
 	}

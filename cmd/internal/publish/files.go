@@ -1,7 +1,6 @@
 package publish
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -50,7 +49,10 @@ func (p *Job) collectFiles(args []string) error {
 	if strings.HasPrefix(name, "/") {
 		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
 	}
-	if err := cmp.Or(p.Exclude.CheckSyntax(args...), p.chooseLabel(args[0], name)); err != nil {
+	if err := p.Exclude.CheckSyntax(args...); err != nil {
+		return err
+	}
+	if err := p.chooseLabel(args[0], name); err != nil {
 		return err
 	}
 	within := &boundary{Options: new(p.Options), arguments: map[string]*argument{}}

@@ -49,7 +49,10 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 		return cmp.Or(p.verdict(out), console.ErrStop)
 	case v.IsFinal && !awaitsNewcomer:
 		s.shortfall = p.shortfall(&v)
-		return cmp.Or(p.verdict(out), p.failure(&v), console.ErrStop)
+		if err := p.verdict(out); err != nil {
+			return err
+		}
+		return cmp.Or(p.failure(&v), console.ErrStop)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -71,7 +70,10 @@ func (r *Receiver) restoreJobs(delivered []engine.Delivery) (err error) {
 		if entry.Path == engine.BaselinePath {
 			err = r.journal.Sync() // a power cut must not keep the marker and lose an entry
 		}
-		if err := cmp.Or(err, r.journal.Put(entry)); err != nil {
+		if err == nil {
+			err = r.journal.Put(entry)
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", JournalName, err)
 		}
 	}

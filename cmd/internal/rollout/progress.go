@@ -135,7 +135,10 @@ func (t *Tracker) saveProgress(isNew bool) {
 			text = nil // another offer of the same files has stopped, and must stay so
 		}
 	}
-	if err := cmp.Or(writeProgress(t.stored.path, text), writeProgress(t.stored.batchPath, unfinished)); err != nil {
+	// Either file can keep a later run from installing on more devices, so both are tried.
+	turnsErr := writeProgress(t.stored.path, text)
+	batchErr := writeProgress(t.stored.batchPath, unfinished)
+	if err := cmp.Or(turnsErr, batchErr); err != nil {
 		t.cannotStore(err)
 	}
 	if t.stored.err == nil {

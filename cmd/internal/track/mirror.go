@@ -191,14 +191,16 @@ func printUntil(ended <-chan error, events <-chan content.Event, lines <-chan st
 	defer out.Batch(events)(&err)
 	printQueued := func() {
 		for range len(events) {
-			err = cmp.Or(err, out.PrintEvent(new(<-events)))
+			printErr := out.PrintEvent(new(<-events))
+			err = cmp.Or(err, printErr)
 		}
 		out.Clear()
 	}
 	for {
 		select {
 		case ev := <-events:
-			err = cmp.Or(err, out.PrintEvent(&ev))
+			printErr := out.PrintEvent(&ev)
+			err = cmp.Or(err, printErr)
 		case line := <-lines:
 			printQueued()
 			out.Linef("%s", line)

@@ -108,7 +108,8 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 	for _, ev := range queue.Rest() {
 		if ev.Kind != content.Progress && !r.hasEnough() {
 			ev.Reason += rollout.Advice(ev.Err)
-			err = cmp.Or(err, r.print(&ev, out))
+			printErr := r.print(&ev, out)
+			err = cmp.Or(err, printErr)
 		}
 	}
 	return err

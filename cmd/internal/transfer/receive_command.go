@@ -69,10 +69,12 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	for {
 		select {
 		case o := <-outcomes:
-			err = cmp.Or(err, r.outcome(o, out))
+			printErr := r.outcome(o, out)
+			err = cmp.Or(err, printErr)
 		case drainErr := <-finished:
 			if len(outcomes) > 0 {
-				err = cmp.Or(err, r.outcome(<-outcomes, out))
+				printErr := r.outcome(<-outcomes, out)
+				err = cmp.Or(err, printErr)
 			}
 			return errors.Join(err, drainErr)
 		}

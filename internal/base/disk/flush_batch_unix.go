@@ -3,7 +3,6 @@
 package disk
 
 import (
-	"cmp"
 	"errors"
 	"os"
 	"runtime"
@@ -21,7 +20,10 @@ func (b *Batch) writeToDrive(file *os.File) error {
 		err = unix.Fsync(fd)
 	}
 	var info unix.Stat_t
-	if err := cmp.Or(unlessUnsupported(err), unix.Fstat(fd, &info)); err != nil {
+	if err = unlessUnsupported(err); err == nil {
+		err = unix.Fstat(fd, &info)
+	}
+	if err != nil {
 		return &os.PathError{Op: "sync", Path: file.Name(), Err: err}
 	}
 	device := uint64(info.Dev) //nolint:unconvert // its type depends on the system

@@ -236,7 +236,8 @@ func (h *Store) saveArchive(mu sync.Locker) error {
 		st.savedKeep = keep
 	}
 	for _, s := range dirty { // continues after an error, because removing a segment frees a full disk
-		err = cmp.Or(err, h.saveSegment(mu, dir, s))
+		saveErr := h.saveSegment(mu, dir, s)
+		err = cmp.Or(err, saveErr)
 	}
 	return err
 }

@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -36,8 +35,11 @@ func restoreLinkedFiles(stateDir string, h *history.Store) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+	if err != nil {
+		return err
+	}
 	dir := filepath.Join(stateDir, filesDir)
-	if err := cmp.Or(err, disk.MkdirAll(dir, 0o700)); err != nil {
+	if err := disk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	for _, link := range links {

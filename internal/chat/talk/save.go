@@ -99,7 +99,8 @@ func (c *Chat) Save() error {
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()
 	if hasErased {
-		eraseErr = cmp.Or(eraseErr, c.history.RemoveDamagedCopies(boxFile))
+		copiesErr := c.history.RemoveDamagedCopies(boxFile)
+		eraseErr = cmp.Or(eraseErr, copiesErr)
 	}
 	profileText, changes := c.takeChanges()
 	var profileErr error

@@ -1,7 +1,6 @@
 package filestore
 
 import (
-	"cmp"
 	"crypto/sha1"
 	"fmt"
 	"io/fs"
@@ -117,7 +116,9 @@ func (s *Store) placeLink(c *pendingCommit, isReplacing bool) error {
 	case !isReplacing:
 		err = s.files.root.Symlink(p.target, name)
 	case c.copy != nil: // The name is below a mount point, where the link takes the place of the copy.
-		err = cmp.Or(s.files.discard(copyName(name)), s.files.replaceWithLink(name, copyName(name), p.target))
+		if err = s.files.discard(copyName(name)); err == nil {
+			err = s.files.replaceWithLink(name, copyName(name), p.target)
+		}
 	default:
 		err = s.files.replaceWithLink(name, partDirName+"/"+p.data+newLinkSuffix, p.target)
 	}

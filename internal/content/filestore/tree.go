@@ -142,15 +142,17 @@ func (t *Tree) Feeders() (all []tree.Feeder, err error) {
 
 // SetFeeder records a mirror in place of others, and returns once that would survive a power cut. Feeders must
 // have succeeded.
-func (t *Tree) SetFeeder(f tree.Feeder, replaced ...tree.Feeder) (err error) {
+func (t *Tree) SetFeeder(f tree.Feeder, replaced ...tree.Feeder) error {
 	log := t.Store.feeders
 	if old, _ := log.Get(f.Key()); old == f && len(replaced) == 0 {
 		return nil
 	}
 	for _, other := range replaced {
-		err = cmp.Or(err, log.Queue(tree.Feeder{Top: other.Top}))
+		if err := log.Queue(tree.Feeder{Top: other.Top}); err != nil {
+			return wrap(feedersName, err)
+		}
 	}
-	return wrap(feedersName, cmp.Or(err, log.Queue(f), log.Sync()))
+	return wrap(feedersName, cmp.Or(log.Queue(f), log.Sync()))
 }
 
 // ModeOf implements tree.Policy.ModeOf. Examine must have been called. What is not the sender's can only lose

@@ -24,14 +24,16 @@ const asideDir = ownDir + "/aside"
 const flushedName = ownDir + "/flushed"
 
 // HandOver records the result of tree.HandOver, and returns once that would survive a power cut. local is the whole copy.
-func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (err error) {
+func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) error {
 	s := t.Store
 	var receipts []fileguard.Receipt
 	var names []string
 	for _, l := range taken {
 		name := t.Name(l.Name)
 		if l.Kind == tree.Dir && name != "." {
-			err = cmp.Or(err, s.HandOverDir(name, t.DirOwner, true), t.MarkDir(l.Name), t.makeWritable(l))
+			if err := t.handOverDir(l); err != nil {
+				return err
+			}
 		} else if l.Kind == tree.File {
 			r := t.Keeper.Receipt(name)
 			r.SHA256 = filemq.SHA256(l.Digest).String()
@@ -44,13 +46,26 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) (e
 		isShared := func(l tree.Local) bool {
 			return l.Kind == tree.Dir && accessOf(&l.Entry).GroupOnlyBits()&disk.GroupWrite != 0
 		}
-		err = cmp.Or(err, s.HandOverTree(top, t.DirOwner, slices.ContainsFunc(local, isShared)))
+		if err := s.HandOverTree(top, t.DirOwner, slices.ContainsFunc(local, isShared)); err != nil {
+			return err
+		}
 		t.limit = s.Limit(top)
 	}
-	if err = cmp.Or(err, s.AwaitFlushed(names...), s.ownedDirs.Sync()); err != nil {
+	if err := cmp.Or(s.AwaitFlushed(names...), s.ownedDirs.Sync()); err != nil {
 		return err
 	}
 	return t.Receipts.Put(receipts...)
+}
+
+// handOverDir makes a directory part of the sender's copy.
+func (t *Tree) handOverDir(l *tree.Local) error {
+	if err := t.Store.HandOverDir(t.Name(l.Name), t.DirOwner, true); err != nil {
+		return err
+	}
+	if err := t.MarkDir(l.Name); err != nil {
+		return err
+	}
+	return t.makeWritable(l)
 }
 
 // makeWritable gives the owner all permissions for a directory, as in any copy.
@@ -224,7 +239,10 @@ func (t *Tree) move(name string, how tree.Action) error {
 	for _, name := range names {
 		freed = append(freed, fileguard.Receipt{Name: name})
 	}
-	return cmp.Or(s.flushName(to, nil), s.flushName(name, nil), t.Receipts.Put(freed...))
+	if err := cmp.Or(s.flushName(to, nil), s.flushName(name, nil)); err != nil {
+		return err // A power cut could bring the files back, so they keep their receipts.
+	}
+	return t.Receipts.Put(freed...)
 }
 
 func (t *Tree) rename(name string, how tree.Action) (to string, err error) {

@@ -113,7 +113,9 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	if !Damaged(err) {
 		return nil, err
 	}
-	if err := cmp.Or(salvage(path), finishRescue(path)); err != nil {
+	salvageErr := salvage(path)
+	finishErr := finishRescue(path) // It also removes what a failed salvage has left.
+	if err := cmp.Or(salvageErr, finishErr); err != nil {
 		return nil, fmt.Errorf("%s is damaged, and cannot be recovered now: %w", path, sqlitefile.Explain(path, err))
 	}
 	return openAs(ctx, path, watch, owner)
@@ -159,7 +161,10 @@ func finishRescue(path string) error {
 	if err != nil {
 		return disk.Explain(path, err)
 	}
-	return cmp.Or(disk.FlushName(path), os.RemoveAll(path+formats.RescueSuffix))
+	if err := disk.FlushName(path); err != nil {
+		return err
+	}
+	return os.RemoveAll(path + formats.RescueSuffix)
 }
 
 // neededSize returns the size that a database must have according to its rollback journal or write-ahead

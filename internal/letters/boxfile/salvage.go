@@ -60,7 +60,8 @@ func salvage(path string) error {
 	}
 	s := &salvager{fresh: db, seen: map[[sha256.Size]byte]bool{}}
 	_, err = db.Exec(newLayout + "; BEGIN; " + create)
-	s.err = cmp.Or(err, sqlitefile.Confine(db)) // It runs statements from the damaged file.
+	confineErr := sqlitefile.Confine(db) // It runs statements from the damaged file.
+	s.err = cmp.Or(err, confineErr)
 	s.readCopy(path, filepath.Join(dir, "old"), 1)
 	s.isSecond = true
 	s.readCopy(path, filepath.Join(dir, "old"), 0)

@@ -1,7 +1,8 @@
 // Package tidy checks the repository rules that golangci-lint cannot express:
 // pure packages have no side effects, package zyre has only the listed
 // dependencies, tests check for leaked goroutines and stay out of the user's
-// directories, released names remain, statements are not packed, and the documentation refers only to things that exist.
+// directories, released names remain, statements are not packed, cmp.Or chains no steps that depend on each other,
+// and the documentation refers only to things that exist.
 // The length of files and functions and the import layers are checked by
 // golangci-lint (.golangci.yml), and forbidden text by .ci/run patterns.
 //

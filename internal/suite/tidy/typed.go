@@ -62,13 +62,18 @@ type typed struct {
 // check type-checks the package in one directory. A pure package has no build constraints, so all its files
 // belong together.
 func (t *Tree) check(dir string, from types.Importer) (typed, error) {
+	return t.checkFiles(dir, from, func(*GoFile) bool { return true })
+}
+
+// checkFiles type-checks the files of a directory that isBuilt selects.
+func (t *Tree) checkFiles(dir string, from types.Importer, isBuilt func(*GoFile) bool) (typed, error) {
 	pkg := typed{info: &types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{},
 		Uses:  map[*ast.Ident]types.Object{},
 	}}
 	var asts []*ast.File
 	for _, f := range t.in(dir) {
-		if !f.Test {
+		if !f.Test && isBuilt(f) {
 			pkg.files = append(pkg.files, f)
 			asts = append(asts, f.AST)
 		}

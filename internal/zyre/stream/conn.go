@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"cmp"
 	"io"
 	"net"
 	"sync"
@@ -82,7 +81,10 @@ func (c *Conn) RemoteAddr() net.Addr { return c.remote }
 
 // SetDeadline sets both deadlines. The stream remains usable after a deadline has passed.
 func (c *Conn) SetDeadline(t time.Time) error {
-	return cmp.Or(c.SetReadDeadline(t), c.SetWriteDeadline(t))
+	if err := c.SetReadDeadline(t); err != nil {
+		return err
+	}
+	return c.SetWriteDeadline(t)
 }
 
 // SetReadDeadline sets the deadline for current and future reads.

@@ -112,7 +112,13 @@ func rebuild(ctx context.Context, path string, log *slog.Logger, before, after f
 	}
 	dir := resolved(path) + formats.RescueSuffix
 	draft := filepath.Join(dir, "new")
-	err = cmp.Or(os.RemoveAll(dir), disk.Mkdir(disk.OS, dir, 0o700), createWithAccess(draft, disk.AccessOf(old)))
+	err = os.RemoveAll(dir)
+	if err == nil {
+		err = disk.Mkdir(disk.OS, dir, 0o700)
+	}
+	if err == nil {
+		err = createWithAccess(draft, disk.AccessOf(old))
+	}
 	if err == nil {
 		err = salvage(ctx, path, "", draft, log)
 	}
@@ -121,7 +127,8 @@ func rebuild(ctx context.Context, path string, log *slog.Logger, before, after f
 		defer after()
 		err = cmp.Or(os.Rename(draft, filepath.Join(dir, completeName)), disk.FlushName(draft))
 	}
-	return cmp.Or(err, finishRebuild(path, log))
+	finishErr := finishRebuild(path, log) // It also deletes the draft of a failed rebuild.
+	return cmp.Or(err, finishErr)
 }
 
 // finishRebuild sets the log at path aside if it has a complete replacement, even after a crash, and deletes any draft.

@@ -128,7 +128,8 @@ func salvage(ctx context.Context, path, readFlags, to string, log *slog.Logger) 
 	if err != nil {
 		return err
 	}
-	return cmp.Or(s.copyTo(ctx, fresh, log), s.err, fresh.Close())
+	err = s.copyTo(ctx, fresh, log) // It may set s.err.
+	return cmp.Or(err, s.err, fresh.Close())
 }
 
 // survey reads the names, and finds the pages with records.

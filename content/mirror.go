@@ -19,7 +19,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/content/treeentry"
-	"github.com/zyremesh/go-zyre/internal/content/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -27,11 +26,7 @@ import (
 
 var _ filestore.Inbox = inboxView{}
 
-// The reasons why an inbox takes no mirror.
-var (
-	errNoArchive = errors.New("--mirror needs zyre receive --archive")
-	errOldMirror = errtext.New("--mirror needs a release after 0.10.0 at both ends: upgrade zyre on the publisher", verdict.ErrFinal)
-)
+var errNoArchive = errors.New("--mirror needs zyre receive --archive")
 
 // OpenTree implements filestore.Inbox.
 func (v inboxView) OpenTree(ctx context.Context, from zyre.ID, key curve.Key, claim *filestore.Claim) (context.Context, *filestore.Tree, func(), error) {

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/base/goroutine"
-	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/base/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
@@ -94,12 +93,8 @@ func (r *rights) refusal(name string) error {
 	return r.checkHidden(name)
 }
 
-// checkHidden returns an error if a name is hidden, and not in a tree of the sender, or if that is a
-// mirror of an earlier release.
+// checkHidden returns an error if a name is hidden, and not in a tree of the sender.
 func (r *rights) checkHidden(name string) error {
-	if r.peer.Headers[naming.MirrorHeader] != "" {
-		return errOldMirror
-	}
 	if !r.c.isHidden(name) {
 		return nil
 	}

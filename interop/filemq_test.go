@@ -179,8 +179,8 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	await(filemq.Disconnected, "")
 	s = filemqC(t, "server", endpoint, srcDir, "/photos")
 	await(filemq.Subscribed, "/photos")
-	if e := s.await(ctx, "icanhaz"); len(e.Headers) != 6 || e.Headers["RESYNC"] != "1" || e.Headers["X-CREDIT"] == "" || e.Headers["X-ZSTD"] != "1" ||
-		e.Headers["X-MODES"] != "2" || e.Headers["X-LIMITS"] != "1" || e.Headers["X-TIMES"] != "1" || e.Count != 3 {
+	if e := s.await(ctx, "icanhaz"); len(e.Headers) != 5 || e.Headers["RESYNC"] != "1" || e.Headers["X-CREDIT"] == "" || e.Headers["X-ZSTD"] != "1" ||
+		e.Headers["X-MODES"] != "2" || e.Headers["X-LIMITS"] != "1" || e.Count != 3 {
 		t.Errorf("our ICANHAZ has the options %v and a cache of %d", e.Headers, e.Count)
 	}
 	write("again", []byte("again"))

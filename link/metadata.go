@@ -15,7 +15,6 @@ type peer struct {
 	key        curve.Key   // authenticated by CURVE; zero with NULL
 	membership *membership // nil unless Curve.Authorize let it in
 	diverts    bool        // it has announced Config.Divert
-	acks       bool        // it has announced Config.Acks
 	leaf       bool        // it has announced Config.Leaf
 }
 
@@ -25,9 +24,6 @@ const (
 	acksProperty     = "X-Zyre-Acks"
 	leafProperty     = "X-Zyre-Leaf"
 )
-
-// PeerAcks reports whether the peer has announced Config.Acks.
-func (c *Conn) PeerAcks() bool { return c.peer.acks }
 
 // PeerLeaf reports whether the peer has announced Config.Leaf.
 func (c *Conn) PeerLeaf() bool { return c.peer.leaf }
@@ -85,8 +81,6 @@ func parseMetadata(b []byte) (peer, error) {
 			p.identity = append([]byte(nil), value...)
 		case strings.EqualFold(name, divertProperty):
 			p.diverts = string(value) == divertVersion
-		case strings.EqualFold(name, acksProperty):
-			p.acks = true
 		case strings.EqualFold(name, leafProperty):
 			p.leaf = true
 		}

@@ -163,8 +163,8 @@ func TestABrokenHandshakeDoesNotDowngradeANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if !c.PeerDiverts() || !c.PeerAcks() {
-		t.Errorf("PeerDiverts is %t, and PeerAcks is %t", c.PeerDiverts(), c.PeerAcks())
+	if !c.PeerDiverts() {
+		t.Error("PeerDiverts is false")
 	}
 	next(t, accepted, "the connection of ZMTP 2.0").Close()
 	next(t, accepted, "the connection of ZMTP 3").Close()

@@ -108,11 +108,6 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	if d == nil {
 		return // the dial was dropped, and its Close is in flight
 	}
-	isExpected := d.peer == nil || d.peer.id == in.Peer
-	if in.NoAcks && !in.Peer.IsZero() && isExpected {
-		e.refuseOutdated(now, in, fx)
-		return
-	}
 	d.mailbox.connected(in)
 	d.mailbox.localWasOurs = e.host.ownsAddr(d.mailbox.local)
 	e.ports.noteLink(d)
@@ -154,17 +149,6 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		e.greet(now, p, in.Local, fx)
 		e.enter(now, p, fx)
 	}
-}
-
-// NoteOutdated is the Text of the note, and the error of the dial, about a go-zyre node that does not
-// acknowledge messages.
-const NoteOutdated = "peer refused: its go-zyre is too old: upgrade it to 0.9.0 or later"
-
-// refuseOutdated makes the dial of such a node fail. The node gets no HELLO, so it does not enter either.
-func (e *Engine) refuseOutdated(now mono.Time, in *Up, fx *Effects) {
-	fx.note(in.Peer, NoteOutdated, in.Remote.String())
-	fx.Closes = append(fx.Closes, Close{Link: in.Link, Reason: NoteOutdated})
-	e.lost(now, &Lost{Link: in.Link, Why: NoteOutdated}, fx)
 }
 
 // isOvertaken reports whether a dial that began after b has sent HELLO to p. A HELLO on b would then be

@@ -51,7 +51,6 @@ type Up struct {
 	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
 	RoundTrip time.Duration
 	Preambles bool   // READY has announced that the peer's inbox accepts preambles
-	NoAcks    bool   // READY has not announced acknowledgments; the peer is refused unless Peer is zero
 	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 	// Zone is the interface index that the application sees in place of the zone of Remote, unless it is 0.
@@ -187,7 +186,7 @@ func (i *Heard) String() string {
 func (i *Up) String() string {
 	s := fmt.Sprintf("up %s local %s remote %s", i.Link, i.Local, i.Remote)
 	s += idPart("peer", i.Peer) + durationPart("rtt", i.RoundTrip)
-	s += flagPart("preambles", i.Preambles) + flagPart("no-acks", i.NoAcks) + flagPart("leaf", i.Leaf)
+	s += flagPart("preambles", i.Preambles) + flagPart("leaf", i.Leaf)
 	return s + idPart("relay", i.Relay)
 }
 

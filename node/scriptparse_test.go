@@ -140,7 +140,6 @@ func (s *script) parseUp(l *enginetest.Line) *Up {
 		u.RoundTrip = l.Duration()
 	}
 	u.Preambles = l.Accept("preambles")
-	u.NoAcks = l.Accept("no-acks")
 	u.Leaf = l.Accept("leaf")
 	if l.Accept("relay") {
 		u.Relay = s.parseID(l)

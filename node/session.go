@@ -67,8 +67,8 @@ func (p *peer) isConnected() bool { return p.session == sessionOpen }
 func (p *peer) mayHaveEnteredUs() bool { return p.session == sessionDialing && p.token != 0 }
 
 // isLossless reports whether the session keeps every message until it is acknowledged, so that it can
-// resume after any failure. That is false for a third-party peer, and for a node of 0.9.0 whose HELLO has
-// no room for acksHeader.
+// resume after any failure. That is false for a third-party peer, and for any other whose HELLO lacks
+// acksHeader.
 func (p *peer) isLossless() bool { return p.profile.acknowledges }
 
 // acceptsMessages reports whether Whisper and Shout may proceed. While a lossless session is resuming,

@@ -95,7 +95,7 @@ func (s *collectorConn) takeExtension(frame []byte) bool {
 	case string(frame) == subscribe+logack.Commit:
 		s.canDelay.Store(true)
 	case string(frame) == subscribe+logack.Original:
-		s.canFile.Store(true)
+		// It must not count as a subscription to records.
 	case string(frame) == subscribe+logack.NoStore:
 		s.isTail.Store(true)
 	default:

@@ -53,17 +53,6 @@ func TestACollectorThatFiltersOutALineIsNotAStore(t *testing.T) {
 	check.Equal(t, "the last stored record", r.stores.Confirmed, 1)
 }
 
-func TestOnlyACollectorThatAnnouncesItGetsTheFlagOriginal(t *testing.T) {
-	const record = "\xaa\xa2\x02"
-	for want, prefixes := range map[byte][]string{0: {record, ""}, 4: {logack.Original, record}} {
-		s, cfg := listen(t, prefixes...), mesh(t)
-		r := attach(t, start(t, cfg, "forwarder"), Options{})
-		r.logAt(time.Now(), true, uint8(Info), "line", nil)
-		start(t, collects(cfg, s.endpoint()), "collector")
-		check.Equal(t, "the first record's flags", wait(t, s.frames, "the line")[flagsAt], want|flagReplayed)
-	}
-}
-
 func TestALineFromBeforeTheRunIsMarkedAsReplayed(t *testing.T) {
 	r := &Reporter{on: true, ring: newRing(firstFrames, DefaultBytes), attached: time.Now()}
 	r.SetLevel(Info)

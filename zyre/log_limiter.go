@@ -33,7 +33,7 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
 	switch note.Text {
-	case node.NoteDuplicateID, node.NoteOwnID, node.NoteOutdated, naming.NoteSharedID, noteFalseName, leaves.StaticIsLeaf, noteReserveFull, noteBlockerLost:
+	case node.NoteDuplicateID, node.NoteOwnID, naming.NoteSharedID, noteFalseName, leaves.StaticIsLeaf, noteReserveFull, noteBlockerLost:
 		level = slog.LevelWarn
 	}
 	l.writeAt(level, note)

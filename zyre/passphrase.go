@@ -9,25 +9,28 @@ import (
 // The properties with which one end of a connection proves in the handshake that it knows the
 // passphrase.
 const (
-	proofProperty      = "X-ZYRE-PROOF"       // of the passphrase byte by byte
-	wordsProofProperty = "X-ZYRE-PROOF-WORDS" // of textfile.Passphrase, if that differs
+	proofProperty = "X-ZYRE-PROOF"
+	// wordsProofProperty comes only from a node of 0.11.0 whose passphrase is not in its normal form. Its
+	// proofProperty is then of the exact bytes.
+	wordsProofProperty = "X-ZYRE-PROOF-WORDS"
 )
 
-// passphrase holds the secrets derived from Security.Secret. The same words can be saved in
-// different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with decomposed
-// accents. A node sends a proof for each form: first the exact bytes, from which the key of SWIM is derived and
-// which a device from stock that runs 0.9.0 needs to join, and then the normalized words for other files.
+// passphrase holds the secret derived from the normal form of Security.Secret. The same words can be saved in
+// different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with decomposed accents.
 type passphrase struct {
-	exact *curve.MeshSecret
-	words *curve.MeshSecret // nil if normalization changes nothing
+	words *curve.MeshSecret
 }
 
 func newPassphrase(secret string) *passphrase {
-	p := &passphrase{exact: curve.NewMeshSecret(secret)}
-	if words := textfile.Passphrase(secret); words != secret && words != "" {
-		p.words = curve.NewMeshSecret(words)
+	return &passphrase{words: curve.NewMeshSecret(textfile.Token(secret))}
+}
+
+// exact returns the secret derived from the exact bytes of secret, from which p was made.
+func (p *passphrase) exact(secret string) *curve.MeshSecret {
+	if secret == textfile.Token(secret) { // A derivation is slow.
+		return p.words
 	}
-	return p
+	return curve.NewMeshSecret(secret)
 }
 
 // warnIfWeak logs a warning if cfg has a passphrase that may be easy to guess.
@@ -37,15 +40,10 @@ func (cfg *Config) warnIfWeak() {
 	}
 }
 
-// prove returns the proofs that the owner of the key prover sends to the owner of verifier.
+// prove returns the proof that the owner of the key prover sends to the owner of verifier.
 func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Property {
-	proof := p.exact.Proof(prover, verifier, server)
-	list := []link.Property{{Name: proofProperty, Value: string(proof[:])}}
-	if p.words != nil {
-		proof = p.words.Proof(prover, verifier, server)
-		list = append(list, link.Property{Name: wordsProofProperty, Value: string(proof[:])})
-	}
-	return list
+	proof := p.words.Proof(prover, verifier, server)
+	return []link.Property{{Name: proofProperty, Value: string(proof[:])}}
 }
 
 // hasValidProof reports whether one of the proofs in the handshake of c is valid.
@@ -59,10 +57,7 @@ func (p *passphrase) hasValidProof(c *link.Candidate, verifier curve.Key) bool {
 	return false
 }
 
-// accepts reports whether proof is valid for either form of the passphrase.
+// accepts reports whether proof is valid.
 func (p *passphrase) accepts(proof []byte, prover, verifier curve.Key, server bool) bool {
-	if p.exact.Proves(proof, prover, verifier, server) {
-		return true
-	}
-	return p.words != nil && p.words.Proves(proof, prover, verifier, server)
+	return p.words.Proves(proof, prover, verifier, server)
 }

@@ -11,21 +11,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// Nodes of 0.9.0 expect the first proof to be of the passphrase byte by byte.
-func TestFirstProofUsesTheExactPassphraseBytes(t *testing.T) {
+func TestTheProofUsesTheNormalFormOfThePassphrase(t *testing.T) {
 	const saved = "\ufefffive random words "
 	prover, verifier := newCert(t).PublicKey(), newCert(t).PublicKey()
-	proofs := newPassphrase(saved).prove(prover, verifier, false)
-	if len(proofs) != 2 || proofs[0].Name != "X-ZYRE-PROOF" {
+	p := newPassphrase(saved)
+	proofs := p.prove(prover, verifier, false)
+	if len(proofs) != 1 || proofs[0].Name != "X-ZYRE-PROOF" {
 		t.Fatalf("%d proofs, the first is %s", len(proofs), proofs[0].Name)
 	}
-	for i, text := range []string{saved, "five random words"} {
-		if !curve.NewMeshSecret(text).Proves([]byte(proofs[i].Value), prover, verifier, false) {
-			t.Errorf("%s does not prove %q", proofs[i].Name, text)
-		}
+	if !curve.NewMeshSecret("five random words").Proves([]byte(proofs[0].Value), prover, verifier, false) {
+		t.Error("it does not prove the normal form")
 	}
-	if proofs := newPassphrase("five random words").prove(prover, verifier, false); len(proofs) != 1 {
-		t.Errorf("%d proofs of a passphrase in its normal form", len(proofs))
+	if p.exact(saved).Derive(swimPurpose) != curve.NewMeshSecret(saved).Derive(swimPurpose) {
+		t.Error("the key of SWIM is not that of the exact bytes")
 	}
 }
 

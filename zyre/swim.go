@@ -159,7 +159,7 @@ func (s *settings) checkSwim(cfg *Config) error {
 	case s.auth.secret == nil:
 		return &ConfigError{"Swim.Key", errors.New("is empty, and there is no passphrase to derive it from: expected 16, 24 or 32 bytes, identical on all members")}
 	default:
-		key := s.auth.secret.exact.Derive(swimPurpose) // the form that every release uses
+		key := s.auth.secret.exact(cfg.Security.Secret).Derive(swimPurpose) // the form that every release uses
 		swim.Key = key[:]
 	}
 	s.swim = &swim

@@ -77,7 +77,6 @@ func (c *Client) subscribeMsg(w *subscription, in *Prepared) wire.Msg {
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: w.path}
 	m.Options.Add(optionResync, "1")
 	m.Options.Add(optionCredit, strconv.Itoa(c.cfg.Limits.Window))
-	m.Options.Add(optionTimes, "1")
 	if c.cfg.Name != "" {
 		m.Options.Add(optionName, c.cfg.Name)
 	}

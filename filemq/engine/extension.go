@@ -25,7 +25,6 @@ const (
 	optionArchive  = "X-ARCHIVE"
 	optionMore     = "X-MORE"
 	optionChanging = "X-CHANGING"
-	optionTimes    = "X-TIMES" // only for servers of 0.10.0, which warn about a client without it
 
 	optionResults  = "X-RESULTS"
 	optionStored   = "X-STORED"

@@ -18,16 +18,15 @@ import (
 // maxModes limits the value of the header "modes", in bytes. A longer one is ignored.
 const maxModes = 1024
 
-// modesWithGroups is the value of X-MODES from a client that accepts group IDs. Others send 1.
+// modesWithGroups is the value of X-MODES. With any other, a server of 0.11.0 leaves out the group IDs.
 const modesWithGroups = "2"
 
 // applyModes notes which modes a subscription asks for.
 func (c *client) applyModes(m *wire.Msg) {
-	version, wantsModes := m.Options.Get(optionModes)
+	_, wantsModes := m.Options.Get(optionModes)
 	_, onlyLimits := m.Options.Get(optionLimits)
 	c.modes = wantsModes
 	c.chmods = wantsModes && !onlyLimits
-	c.groupIDs = string(version) == modesWithGroups
 }
 
 // getsChmod reports whether c wants the modes of an entry whose content it does not need.
@@ -40,12 +39,8 @@ func (e *Entry) isDir() bool { return strings.HasSuffix(e.Modes, "/") }
 // headersOf returns the headers with which a file is announced to c.
 func (c *client) headersOf(e *Entry) wire.Hash {
 	h := headersOf(e)
-	switch {
-	case !c.modes || e.Modes == "":
-	case c.groupIDs:
+	if c.modes && e.Modes != "" {
 		h.Add(headerModes, e.Modes)
-	default:
-		h.Add(headerModes, framing.ModesWithoutGroups(e.Modes))
 	}
 	return h
 }

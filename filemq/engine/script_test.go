@@ -46,7 +46,6 @@ import (
 //	ICANHAZ-NEW PATH                                             without
 //	ICANHAZ-PIECES PATH [NAME=DIGEST…]                           with X-PIECES
 //	ICANHAZ-MODES PATH [NAME=DIGEST…]                            with X-PIECES and X-MODES; a FILE may end in ,MODES
-//	ICANHAZ-GROUPS PATH [NAME=DIGEST…]                           with X-MODES=2
 //	ICANHAZ-LIMITS PATH [NAME=DIGEST…]                           with X-MODES=2 and X-LIMITS
 //	ICANHAZ-CREDIT PATH BYTES                                    with X-CREDIT
 //	ICANHAZ-NAME PATH NAME                                       with X-NAME

@@ -201,9 +201,8 @@ var icanhazOptions = map[string][]string{
 	"ICANHAZ-PIECES": {optionPieces, "1"},
 	"ICANHAZ-EARLY":  {optionPieces, piecesEarly},
 	"ICANHAZ-DELTA":  {optionPieces, "1", optionDelta, "1"},
-	"ICANHAZ-MODES":  {optionPieces, "1", optionModes, "1"},
+	"ICANHAZ-MODES":  {optionPieces, "1", optionModes, modesWithGroups},
 	"ICANHAZ-LIMITS": {optionModes, modesWithGroups, optionLimits, "1"},
-	"ICANHAZ-GROUPS": {optionModes, modesWithGroups},
 	"ICANHAZ-ZSTD":   {optionZstd, "1"},
 }
 

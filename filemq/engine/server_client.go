@@ -43,7 +43,6 @@ type session struct {
 	zstd      bool   // it accepts compressed chunks
 	modes     bool   // it gets the modes of the files that are sent
 	chmods    bool   // it also gets all modes without content: see getsChmod
-	groupIDs  bool   // it accepts modes with group IDs
 	archive   bool   // it accepts links and hidden names
 	reports   bool   // it is asked for the result of each file
 	isBusy    bool   // as last observed

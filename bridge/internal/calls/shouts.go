@@ -194,7 +194,7 @@ func (e *Engine) takeShoutEffects() {
 	}
 	for _, peer := range fx.Unverified {
 		e.notice(Warn, "ignoring a peer that claims to be a bridge, but has not reported its key at the NATS server: "+
-			"if it is one, give it the same server, cluster and roster, or upgrade it", "peer", peer)
+			"if it is one, give it the same server, cluster and roster", "peer", peer)
 	}
 }
 

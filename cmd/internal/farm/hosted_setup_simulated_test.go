@@ -232,7 +232,7 @@ func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) 
 	})
 }
 
-func TestARunNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
+func TestARunNeedsAWorkerThatAllowsIt(t *testing.T) {
 	withTree := &Config{Tree: &tree.Snapshot{}}
 	withEnv := &Config{Env: []string{"A=b"}}
 	for _, c := range []struct {
@@ -241,14 +241,10 @@ func TestARunNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
 		want error
 	}{
 		{"", &Config{}, nil},
-		{"options", withTree, errNoWorkspace},
-		{"options workspace order teardown", withTree, nil},
-		{"options workspace order", withTree, errUnsupported},
-		{"options workspace teardown", withTree, errUnsupported},
-		{"workspace order teardown", withTree, errUnsupported},
-		{"setup", withEnv, errUnsupported},
-		{"options", withEnv, errSetupNotAllowed},
-		{"options setup", withEnv, nil},
+		{"setup", withTree, errNoWorkspace},
+		{"workspace", withTree, nil},
+		{"workspace", withEnv, errSetupNotAllowed},
+		{"setup", withEnv, nil},
 	} {
 		metadata := `"zyre-jobs":"1"`
 		for key := range strings.FieldsSeq(c.keys) {

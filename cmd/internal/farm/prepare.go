@@ -33,7 +33,6 @@ var (
 	errNoWorkspace     = errors.New("it was started without --workspace")
 	errPingTimeout     = errors.New("it timed out when asked which options it supports")
 	errNoEndpoint      = errors.New("it is not accepting files at the moment")
-	errUnsupported     = errors.New("it does not support --with or --env: upgrade zyre on that worker")
 	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup, --teardown and --env need")
 	errShuttingDown    = errors.New("it is shutting down")
 )
@@ -43,7 +42,6 @@ type capabilities struct {
 	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
 	isBridge     bool   // it forwards calls to another site
 	hasWorkspace bool   // it is a Worker that accepts trees
-	isComplete   bool   // it understands Options and, if it accepts trees, their order and teardown
 	allowsSetup  bool   // it accepts Options.Env and the hooks
 	slots        int    // the concurrent jobs that a Worker advertises
 	runID        string // identifies the uploaded tree on that node; empty without a tree
@@ -51,12 +49,9 @@ type capabilities struct {
 
 // check returns an error if a run needs something that the node lacks.
 func (c capabilities) check(cfg *Config) error {
-	needsWorker := cfg.Tree != nil || cfg.needsPermission()
 	switch {
 	case cfg.Tree != nil && !c.hasWorkspace:
 		return errNoWorkspace
-	case needsWorker && !c.isComplete:
-		return errUnsupported
 	case cfg.needsPermission() && !c.allowsSetup:
 		return errSetupNotAllowed
 	}
@@ -151,11 +146,9 @@ func parseCapabilities(answer []byte, id zyre.ID) capabilities {
 		return capabilities{}
 	}
 	has := func(key string) bool { return pong.Metadata[key] != "" }
-	hasPartialTrees := has(workspaceKey) && (!has(orderKey) || !has(teardownKey))
 	return capabilities{
 		isFarmWorker: true,
 		hasWorkspace: has(workspaceKey),
-		isComplete:   has(optionsKey) && !hasPartialTrees,
 		allowsSetup:  has(setupKey),
 		slots:        slots,
 	}

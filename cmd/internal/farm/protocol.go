@@ -24,10 +24,12 @@ func IsTreeEndpoint(name string) bool {
 const (
 	slotsKey     = "zyre-jobs"      // how many jobs it runs concurrently
 	workspaceKey = "zyre-workspace" // "1" if it accepts trees
-	optionsKey   = "zyre-options"   // "1" if it understands Options
 	setupKey     = "zyre-setup"     // "1" if it allows Options.Setup and Options.Env
-	teardownKey  = "zyre-teardown"  // "1" if it has endEndpoint, and understands Options.Teardown
-	orderKey     = "zyre-order"     // "1" if it understands orderHeader
+
+	// Callers of 0.11.0 send no tree and no options to a worker that lacks these.
+	optionsKey  = "zyre-options"
+	teardownKey = "zyre-teardown"
+	orderKey    = "zyre-order"
 )
 
 // The request headers, which package service calls lines.

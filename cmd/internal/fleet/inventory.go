@@ -159,7 +159,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	if !rollout.KeepsOrder(p) {
 		d.Unsupported = true
 		d.Unknown = UnknownRelease
-		d.Error = "cannot list its files: it does not run zyre receive of release 0.9.0 or later"
+		d.Error = "cannot list its files: it does not run zyre receive"
 		return d
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -174,9 +174,6 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	d.Hidden = inventory.Hidden
 	d.Running = inventory.Running
 	d.Unknown = unknownInInventory(&inventory)
-	if isTooOld := !rollout.ListsFailures(p) || engine.LacksStamps(inventory.Files); err == nil && isTooOld {
-		d.Unknown = cmp.Or(d.Unknown, UnknownRelease)
-	}
 	for _, item := range inventory.Files {
 		d.Files = append(d.Files, fileOf(&item))
 	}
@@ -238,7 +235,7 @@ func (d *device) print(out *console.Printer) {
 	}
 	switch {
 	case d.Missing && d.Unsupported:
-		out.Linef("  version unknown: it is too old to report to a recorder; upgrade it to 0.9.0 or later")
+		out.Linef("  version unknown: %s", UnknownRelease.Explain())
 	case d.Missing && !d.Recorded:
 	case d.Error != "" && !d.Missing:
 		out.Linef("  %s", console.Escape(d.Error))

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -204,27 +203,6 @@ func TestRecorderCostsAnIdleLeafNothing(t *testing.T) {
 		f.wantFiles("owner", "lamp", "fw=2.0:ok")
 		if messages.Load() == 0 {
 			t.Error("the observer counts nothing")
-		}
-	})
-}
-
-func TestADeviceWithoutSnapshotsHasAnUnknownVersion(t *testing.T) {
-	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
-		f.recorder("gw1")
-		lamp := f.device("lamp")
-		f.publish("fw", "1.0")
-		lamp.Stop()
-		cfg := f.deviceConfig("lamp")
-		cfg.Groups = []string{rollout.OrdersGroup}
-		var calls atomic.Int64
-		f.start(cfg, fakeReceiver(&calls, func(int64) string { return "{}" })).Stop()
-		left := time.Now()
-		wantSeen(t, f.wantFiles("owner", "lamp", ""), left, 2*time.Second)
-		if text, _ := f.list(f.Config("owner"), false); !strings.Contains(text, "version unknown") {
-			t.Errorf("got:\n%s", text)
-		}
-		if calls.Load() != 0 {
-			t.Errorf("the recorder has asked it %d times", calls.Load())
 		}
 	})
 }

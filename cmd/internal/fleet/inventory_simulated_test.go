@@ -74,14 +74,13 @@ func TestRun(t *testing.T) {
 			`{"file":"fw","sha256":"0123456789abcdef","time":"1970-01-02T00:00:00Z","result":"failed","exit":3,"reason":"no\nroom"},` +
 			`{"group":"G","file":"cfg","sha256":"ab","result":"stored"}],"hidden":2,"unknown":"hidden"}
 {"type":"INVENTORY","device":"old","peer":"ID","command":false,"files":[],"unknown":"release","unsupported":true,` +
-			`"error":"cannot list its files: it does not run zyre receive of release 0.9.0 or later"}
+			`"error":"cannot list its files: it does not run zyre receive"}
 `
 		if text, failure := run(t, desk, true); text != wantJSON || failure != "" {
 			t.Errorf("got %q and\n%s", failure, text)
 		}
 
 		start(lan, "empty", role(rollout.Stores, rollout.OrdersGroup, rollout.FailuresGroup), "{}")
-		start(lan, "partial", role(rollout.Stores, rollout.OrdersGroup), "{}")
 		start(lan, "plain", role(rollout.Stores, rollout.OrdersGroup, rollout.FailuresGroup), `{"files":[{"name":"fw","sha256":"ab","state":"stored"}]}`)
 		start(lan, "secret", role(rollout.Stores, rollout.OrdersGroup), `{"hidden":1}`)
 		start(lan, "stuck", role(rollout.Stores, rollout.OrdersGroup), "")
@@ -92,13 +91,9 @@ lamp ID
   ab            -                     stored   @G/cfg
   2 files hidden: you are not allowed to publish them to this receiver
 old ID
-  cannot list its files: it does not run zyre receive of release 0.9.0 or later
-partial ID
-  no files
-  state unknown: the device or its recorder is too old: upgrade it to 0.9.0 or later
+  cannot list its files: it does not run zyre receive
 plain ID
   ab            -                     stored   fw
-  state unknown: the device or its recorder is too old: upgrade it to 0.9.0 or later
 secret ID
   1 file hidden: you are not allowed to publish it to this receiver
 stuck ID

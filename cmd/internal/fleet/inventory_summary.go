@@ -239,10 +239,7 @@ func (row *summaryRow) addDevice(d *device) {
 // briefly explains an unknown state. The reasons that apply to many devices at once are shortened, so that
 // their rows do not wrap.
 func briefly(reason Unknown) string {
-	switch reason {
-	case UnknownRelease:
-		return "too old, upgrade it to 0.9.0 or later"
-	case UnknownHidden:
+	if reason == UnknownHidden {
 		return "some files are hidden"
 	}
 	return reason.Explain()

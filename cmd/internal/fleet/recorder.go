@@ -234,14 +234,11 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 	s.member.seen.set(time.Now(), now)
 	r.markUnsaved(key)
 	r.setBehind(s, rollout.HasInbox(&peer))
-	switch part := rollout.PartOf(&peer); {
+	switch {
 	case rollout.ReportsChanges(&peer):
 		r.work.Go(func() { r.watch(ctx, alive, s, r.follow) })
 	case slices.Contains(peer.Groups, rollout.StandingGroup):
 		r.work.Go(func() { r.watch(ctx, alive, s, r.followOffer) })
-	case part == rollout.Stores || part == rollout.Runs:
-		// It is too old to report changes, so whatever is recorded may become wrong.
-		s.member.replaceInboxes(nil, now)
 	}
 }
 

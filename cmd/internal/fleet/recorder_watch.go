@@ -198,7 +198,7 @@ func (r *Recorder) record(s *session, body []byte) error {
 	return nil
 }
 
-// replaceInboxes adds a snapshot, which may be nil, and drops those of receivers that are not running.
+// replaceInboxes adds a snapshot, and drops those of receivers that are not running.
 // Otherwise, the last failure in an abandoned inbox would be reported forever.
 func (m *member) replaceInboxes(next *rollout.Snapshot, now time.Time) {
 	running := slices.Collect(maps.Values(m.watched))
@@ -208,9 +208,7 @@ func (m *member) replaceInboxes(next *rollout.Snapshot, now time.Time) {
 			byInbox[old.Inbox] = old
 		}
 	}
-	if next != nil {
-		byInbox[next.Inbox] = *next
-	}
+	byInbox[next.Inbox] = *next
 	m.inboxes = nil
 	for _, inbox := range slices.Sorted(maps.Keys(byInbox)) {
 		m.inboxes = append(m.inboxes, byInbox[inbox])

@@ -32,7 +32,7 @@ func (u Unknown) Explain() string {
 	case UnknownRecorder:
 		return "a recorder that did not answer may have a newer report"
 	case UnknownRelease:
-		return "the device or its recorder is too old: upgrade it to 0.9.0 or later"
+		return "its record is from an unsupported release"
 	case UnknownOutdated:
 		return "a receiver of the device has not reported its latest state"
 	case UnknownHidden:

@@ -38,7 +38,7 @@ const (
 var (
 	errNoMember = errors.New("no node has this map: start \"zyre map keep\" first")
 	errNotReady = errors.New("the members of the map are still synchronizing")
-	errNoRead   = errors.New("a member of the map does not support read requests: upgrade it")
+	errNoRead   = errors.New("a member of the map does not support read requests")
 )
 
 // A Client reads and writes a map without being a member. It does not need the other entries,

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 	"github.com/zyremesh/go-zyre/internal/content/tree"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -57,8 +58,9 @@ func (l *protocolLab) request() Request {
 
 // awaitBothEnds waits until every node knows that the two ends have the service.
 func (l *protocolLab) awaitBothEnds() {
+	const group = naming.ServiceGroup + access.MirrorService
 	for m, want := range map[*service.Mesh]int{l.sending: 1, l.receiving: 1, l.bystander: 2} {
-		check.NoError(l, m.Node().WaitFor(l.Context(), func() bool { return len(m.Node().PeersByGroup(Group)) == want }))
+		check.NoError(l, m.Node().WaitFor(l.Context(), func() bool { return len(m.Node().PeersByGroup(group)) == want }))
 	}
 }
 

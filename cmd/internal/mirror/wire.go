@@ -9,15 +9,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/internal/content/packing"
-	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// Group is the group of the nodes that speak the protocol of this package.
-const Group = naming.ServiceGroup + access.MirrorService
 
 // The requests of a receiver to a sender, in their first byte.
 const (

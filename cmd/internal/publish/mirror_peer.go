@@ -5,21 +5,16 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mirror"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// needsUpgrade is the failure of a receiver that does not speak the protocol of mirrors.
-const needsUpgrade = "--mirror needs a release after 0.10.0 at both ends: upgrade zyre on that receiver"
 
 // A mirrorPeer is one receiver of a mirrorRun, from its appearance until it leaves.
 type mirrorPeer struct {
@@ -172,10 +167,6 @@ func (r *mirrorRun) attempt(ctx context.Context, peer *mirrorPeer, isAudit bool)
 	now, groups := r.current(peer)
 	if len(groups) == 0 {
 		return res, errLeft
-	}
-	if !slices.Contains(now.Groups, mirror.Group) {
-		res.fail("", needsUpgrade, now.Headers[transfer.SelectiveHeader] != "") // A selective one may not even want the files.
-		return res, nil
 	}
 	hasCommand := rollout.PartOf(&now) == rollout.Runs && !r.Check
 	var stored []engine.File

@@ -55,7 +55,7 @@ func (r *mirrorRun) setResult(peer *mirrorPeer, res *peerResult) {
 	case report.Type == rollout.Missing || !isNews:
 	case report.Command || r.tracker.Selects(&peer.Peer):
 		r.printReport(r.out, &report)
-	case report.Type == rollout.Failed && r.To == "" && (res.hasFailed || report.Reason == needsUpgrade):
+	case report.Type == rollout.Failed && r.To == "" && res.hasFailed:
 		lookup.Warn(r.Stderr, peer.label+": "+report.Why())
 	}
 }

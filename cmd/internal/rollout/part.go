@@ -23,14 +23,12 @@ const (
 	// StandingGroup is for a node whose Publisher describes its standing offer to a Recorder.
 	StandingGroup = partPrefix + "standing"
 	// FailuresGroup is for a node whose Receiver, if it has one, also lists the files that it has refused.
+	// Only the inventory of 0.11.0 looks for it.
 	FailuresGroup = partPrefix + "failures"
 )
 
 // KeepsOrder reports whether a peer compares publication numbers, and so rejects outdated versions.
 func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGroup) }
-
-// ListsFailures reports whether a peer is in FailuresGroup.
-func ListsFailures(p *zyre.Peer) bool { return slices.Contains(p.Groups, FailuresGroup) }
 
 // ReportsChanges reports whether a peer is in SnapshotsGroup.
 func ReportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }

@@ -40,7 +40,7 @@ func TestReinstallRunsOnceOnTheExpectedDevices(t *testing.T) {
 		deleter.reboot()
 		gw.run(20 * time.Second)
 		gw.expectVerdicts(t, "CONFIRMED deleter", "CONFIRMED keeper",
-			"FAILED unable it cannot reinstall, and was left out: --reinstall needs zyre receive of release 0.9.0 or later")
+			"FAILED unable it cannot reinstall, and was left out: --reinstall needs zyre receive")
 		expectReports(t, gw.news, "CONFIRMED deleter", "CONFIRMED keeper")
 		keeper.expectRuns(t, "v1 v1")
 		deleter.expectRuns(t, "v1 v1")

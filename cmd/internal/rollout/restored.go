@@ -13,10 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 )
 
-var (
-	errOfferChanged = errors.New("the offer has changed")
-	errTooOld       = errors.New("the receiver is too old to report which publication it has: upgrade it to 0.9.0 or later")
-)
+var errOfferChanged = errors.New("the offer has changed")
 
 // recheckBackoff is the delay before a review that has failed is repeated.
 var recheckBackoff = backoff.Policy{First: 10 * time.Second, Max: 10 * time.Minute}
@@ -46,9 +43,6 @@ func (c client) explainConflict(ctx context.Context, peer engine.Identity, file 
 	isForgotten, err := p.review(ctx, peer, pub, sent, list)
 	if current := p.offers([]engine.File{file})[0]; current != nil && current.Stamp != sent.Stamp {
 		return errOfferChanged
-	}
-	if errors.Is(err, errTooOld) {
-		result.Reason = "conflict: " + err.Error()
 	}
 	if isForgotten {
 		result.Reason = engine.ErrForgotten.Error()
@@ -96,9 +90,6 @@ func (p *Publisher) review(ctx context.Context, peer engine.Identity, pub *publi
 	all, err := list()
 	if err != nil {
 		return false, fmt.Errorf("no inventory: %w", err)
-	}
-	if engine.LacksStamps(all[pub.Name]) {
-		return false, errTooOld
 	}
 	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
 	inventory := all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)]

@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,8 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/base/fairshare"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/zyre/access"
-	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -108,23 +105,6 @@ func TestARestoredGatewayDoesNotDowngradeAStoredInbox(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestADeviceWithoutStampsIsReportedAsTooOld(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		serve(lan, "lamp", Runs, access.ResultsService, func(_ context.Context, call *service.Request) ([]byte, error) {
-			if check.Must(parseRequest(call.Body)).Inventory {
-				return Encode(Inventory{Files: []engine.Item{{Name: "fw", SHA256: "2", State: engine.OK}}}), nil
-			}
-			return Encode([]engine.Update{{State: engine.Conflict, Reason: engine.ErrSuperseded.Error()}}), nil
-		})
-		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
-		gw.publish(t, "fw", "v1")
-		gw.expectVerdicts(t, "FAILED lamp fw: conflict: "+errTooOld.Error())
-		target := gw.numbers.targets(check.Must(gw.numbers.refresh(t.Context(), false)))[0]
-		check.Equal(t, "the account, which shows no restore", target.Account, engine.Account{})
-		check.Equal(t, "unchecked", target.IsUnchecked, true)
-	})
 }
 
 func TestADamagedTrailIsReportedEvenAfterARestart(t *testing.T) {

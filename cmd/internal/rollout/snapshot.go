@@ -37,7 +37,7 @@ type Snapshot struct {
 	From []string `json:"from,omitempty"`
 	Inventory
 	Omitted  int `json:"omitted,omitempty"` // number of files that exceed the limits
-	Position     // zero if the receiver is too old, which a stored record may still show
+	Position     // zero in a record that an early release has stored
 }
 
 // Fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
@@ -81,8 +81,8 @@ func withoutOrder(item engine.Item) engine.Item {
 	return item
 }
 
-// IsTooOld reports whether s lacks publications although Fit had room for them. Its receiver, or a recorder that
-// has stored it, then runs an unsupported release.
+// IsTooOld reports whether s lacks publications although Fit had room for them. An early release has then
+// stored it, and the device has not reported since.
 func (s Snapshot) IsTooOld() bool {
 	return engine.LacksStamps(s.Files) && s.Hidden == 0 && len(Encode(s)) < MaxSnapshot/2
 }

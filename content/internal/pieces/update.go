@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/link"
 )
 
 // A receiver with an older version copies the matching ranges into the partial file before it
@@ -19,17 +18,15 @@ import (
 // That costs each end another pass over the file, so a caller that can repeat a download leaves it out
 // at first, and relies on the digest of the whole file: see Job.TrustsChunks.
 
-// chunkerIdentity is the ZMTP identity of both ends. It names the way that they cut files into chunks.
+// chunkerIdentity is the ZMTP identity of both ends. It names the way that they cut files into chunks. Release 0.11.0
+// exchanges chunk lists only with a peer that has it.
 const chunkerIdentity = "gear"
-
-// cutsAlike reports whether the other end finds the same chunks. Otherwise, its list would be useless.
-func cutsAlike(conn *link.Conn) bool { return string(conn.PeerIdentity()) == chunkerIdentity }
 
 // reuseOld copies the matching ranges of the old version into the partial file, and returns the
 // piece digests if wantsSums is set. It returns nil if there is no old version, or if the publisher
 // does not provide a chunk list.
 func (g *Get) reuseOld(ctx context.Context, s *source, wantsSums bool) (sums []byte, err error) {
-	if g.job.Old == nil || !cutsAlike(s.conn) {
+	if g.job.Old == nil {
 		return nil, nil
 	}
 	old, err := g.job.Old()

@@ -6,11 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/link"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // oldVersion is a version whose reads after the first pass are those of later.
@@ -113,41 +110,6 @@ func TestTheChunkListOutlivesItsConnections(t *testing.T) {
 	if again, err := f.cut(t.Context()); err != nil || !bytes.Equal(again, first) {
 		t.Errorf("the list has %d bytes instead of %d, %v", len(again), len(first), err)
 	}
-}
-
-// chunkWatcher reports on a channel whether a connection brings a list of chunks before it ends.
-type chunkWatcher chan bool
-
-func (w chunkWatcher) Receive(*link.Conn, *link.Batch) { w <- true }
-func (w chunkWatcher) Wrote(*link.Conn, int, int)      {}
-func (w chunkWatcher) Closed(*link.Conn, error)        { w <- false }
-
-func TestAReceiverWithAnotherChunkerGetsNoList(t *testing.T) {
-	alice := newPeer(t, true)
-	_, e := alice.publish(2)
-	gotList := make(chunkWatcher, 2)
-	cfg := link.Config{Socket: link.Dealer, Identity: []byte("updates")} // as in 0.10.0
-	conn := check.Must(link.Dial(t.Context(), []zre.Endpoint{{Host: "127.0.0.1", Port: alice.Port()}}, cfg))
-	defer conn.Close()
-	for _, m := range []swarm.Msg{{Kind: swarm.Want, SHA256: e.SHA256, Name: e.Path}, {Kind: swarm.Cut}} {
-		conn.Queue(m.Append(nil), nil)
-	}
-	conn.Start(gotList)
-	conn.Flush()
-	check.Equal(t, "it got a list", <-gotList, false)
-}
-
-func TestTheOldVersionIsNotReadForAPublisherWithAnotherChunker(t *testing.T) {
-	_, e := newPeer(t, true).publish(2)
-	g := newPeer(t, false).get(e, nil)
-	g.job.Old = func() (filemq.Content, error) {
-		t.Error("the old version was opened")
-		return nil, filemq.ErrChanged
-	}
-	s := &source{g: g.Get, holder: swarm.Holder{Addr: answerAs(t, make(chunkWatcher, 2)).Addr}}
-	s.conn = check.Must(g.dial(t.Context(), s.holder, false))
-	defer s.conn.Close()
-	check.Must(g.reuseOld(t.Context(), s, false))
 }
 
 func TestGapsOfAPiece(t *testing.T) {

@@ -109,7 +109,7 @@ func (g *uploader) handle(m *swarm.Msg) bool {
 	case swarm.Ranges:
 		return g.handleRanges(m)
 	case swarm.Cut:
-		if g.hasCut || !cutsAlike(g.conn) {
+		if g.hasCut {
 			return false
 		}
 		g.hasCut = true

@@ -75,8 +75,8 @@
 //
 // RANGES is an ASK for up to 256 ascending ranges of a piece, and the PIECE replies contain exactly those.
 // A publisher answers CUT with CHUNKS, which lists the chunks of the whole file as computed by
-// package content/internal/pieces. Both ends must have the ZMTP identity "gear" for that; otherwise, CUT
-// closes the connection. PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed with zstd.
+// package content/internal/pieces. Both ends announce that method with the ZMTP identity "gear".
+// PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed with zstd.
 //
 // The piece size is the smallest power of two from 256 KiB to 4 MiB that divides the file into at
 // most 16,384 pieces, or 4 MiB if there is none.

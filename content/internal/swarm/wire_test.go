@@ -26,7 +26,6 @@ var vectors = []struct {
 	{Msg{Kind: Chunks, Data: []byte{5, 8: 9}}, "aaa816" + "05" + "0000000000000009"},
 	{Msg{Kind: Packed, Data: []byte("data")}, "aaa817" + "64617461"},
 	{Msg{Kind: Has, Have: SetOf([]bool{true, false, true, 8: true})}, "aaa814" + "0501"},
-	{Msg{Kind: Has, Have: Set{5, 1, 1}}, "aaa814" + "0501" + "01"}, // as 0.10.0 sends it
 	{Msg{Kind: Peers, Holders: []Holder{{Addr: netip.MustParseAddrPort("10.0.0.1:1")}}},
 		"aaa815" + "0001" + "00000000000000000000ffff0a000001" + strings.Repeat("00", 32)},
 	{Msg{Kind: Digests, Sums: make([]byte, 64)}, "aaa810" + strings.Repeat("00", 64)},

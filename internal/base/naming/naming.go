@@ -43,9 +43,6 @@ const (
 // InboxHeader is set by "zyre receive". Its value identifies the inbox, and stays the same across restarts.
 const InboxHeader = "X-INBOX"
 
-// MirrorHeader is set by "zyre publish --mirror". Its value identifies the host.
-const MirrorHeader = "X-MIRROR"
-
 // TopicGroup is the group of the nodes that subscribe to topics. Commands hide groups that
 // begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
 // service name.

@@ -74,9 +74,6 @@ func (f *fixture) advance(d time.Duration) { f.clock = f.clock.Add(d) }
 
 // enter connects a peer in FirstRoom. Without flags, it is not a chat.
 func (f *fixture) enter(id zyre.ID, name string, flags ...string) *peer {
-	if len(flags) > 0 {
-		flags = append(flags, flagDelete)
-	}
 	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: id, Name: name, Headers: map[string]string{Header: strings.Join(flags, " ")}})
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: id, Group: FirstRoom})
 	f.events.Take()

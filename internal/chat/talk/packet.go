@@ -21,7 +21,7 @@ const (
 	version        = "1"
 	flagPersistent = "lasting" // the node keeps its ID across restarts
 	flagHistory    = "history" // the chat stores and relays history
-	flagDelete     = "delete"  // the chat accepts deletions
+	flagDelete     = "delete"  // the chat accepts deletions; 0.11.0 fetches no history from a chat without it
 	flagClones     = "clones"  // the chat exchanges the claims that detect clones
 	flagEarlier    = "earlier" // the chat answers requests for earlier attachments
 

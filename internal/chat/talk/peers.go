@@ -73,12 +73,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	p.isLeaf = ev.Headers[naming.LeafHeader] != ""
 	p.IsPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
-	// A chat without flagDelete would relay each deletion as an empty message. The node of a probe has no messages.
-	mustUpgrade := p.isChat && !hasFlag(ev.Headers, flagDelete) && p.Command == ""
-	if mustUpgrade {
-		c.noticeOnce("upgrade", "The chat of %s cannot delete messages, so its history is not fetched. Ask them to upgrade zyre.", QuoteName(p.NodeName))
-	}
-	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory) && !mustUpgrade
+	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
 	if c.isEncrypted {
 		p.Key, _ = curve.ParseKey(ev.Headers[zre.KeyHeader]) // the node has compared it with the authenticated key
 	}

@@ -83,20 +83,6 @@ func TestAnOldDeletionIsStillServed(t *testing.T) {
 	}
 }
 
-func TestOnlyAChatThatCannotDeleteIsToldToUpgrade(t *testing.T) {
-	f := newFixture(t)
-	f.enter(zyre.ID{8}, "program")
-	f.enter(carolID, "carol", version, flagHistory)
-	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: zyre.ID{9}, Headers: probeConfig(zyre.Config{}, "", false).Headers})
-	check.Equal(t, "a probe is heard", f.peers[zyre.ID{9}].isChat, true)
-	check.Equal(t, "carol's history is fetched", f.peers[carolID].hasHistory, true)
-	check.Equal(t, "notices", len(f.take(Notice)), 0)
-
-	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: bobID, Name: "bob", Headers: map[string]string{Header: "1 files history"}})
-	wantContains(t, f.take(Notice)[0].Text, "Ask them to upgrade zyre")
-	check.Equal(t, "bob's history is fetched", f.peers[bobID].hasHistory, false)
-}
-
 func TestFetchedRecordsAreValidated(t *testing.T) {
 	f := newFixture(t)
 	records := []record{f.roomRecord("valid"), f.whisperRecord("a"), f.roomRecord("b"), f.roomRecord("c"), f.roomRecord("d")}

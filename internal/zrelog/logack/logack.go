@@ -17,7 +17,7 @@ const (
 	// Commit is also the message that asks for a commit now. A collector that subscribes to it understands
 	// FlagKept and Poll.
 	Commit = "\xaa\xa2\x06"
-	// Original matches no message. A collector that subscribes to it understands the flag ORIGINAL of a RECORD.
+	// Original matches no message. Reporters of 0.11.0 send the flag ORIGINAL only to a collector that subscribes to it.
 	Original = "\xaa\xa2\x08"
 )
 

@@ -8,7 +8,7 @@ import (
 )
 
 // TopicPrefix marks an object of the verb write as a topic, as in "write topic:home/{name}". Topics
-// have no verb of their own, because a device from stock that runs 0.9.0 rejects a roster with an unknown verb.
+// have no verb of their own, because a member rejects a roster with a verb that its release does not know.
 const TopicPrefix = "topic:"
 
 // writeTopic is the key under which a Policy stores the rules for topics. It is kept apart from Write

@@ -141,7 +141,7 @@ func (r *Evidence) obstacleOf(p *Peer) obstacle {
 }
 
 // reverseAdvice applies if one direction works, and still no reverse connection was opened.
-const reverseAdvice = "bypass the problem with a reverse connection, which needs a current release of go-zyre on both nodes, without --no-reverse"
+const reverseAdvice = "bypass the problem with a reverse connection, which needs go-zyre on both nodes, without --no-reverse"
 
 // localObstacle explains why a peer that this node can dial does not dial back.
 func (r *Evidence) localObstacle(p *Peer) obstacle {

@@ -35,7 +35,6 @@ const (
 	findPlainBeacon   = "plain-beacon"
 	findUnauthorized  = "not-authorized"
 	findOtherKey      = "other-key"
-	findOutdated      = "outdated-peer"
 	findStaleList     = "stale-list"
 	findCluster       = "other-cluster"
 	findClusters      = "several-clusters"
@@ -49,8 +48,6 @@ const (
 	findFull          = "inbox-full"
 	findInterface     = "inbox-interface"
 )
-
-const upgradeAdvice = "Upgrade that node to 0.9.0 or later."
 
 // Findings returns what the rules conclude from r, the most serious first. The result is never nil.
 func (r *Evidence) Findings() []Finding {
@@ -113,10 +110,6 @@ func (r *Evidence) checkPeer(p *Peer) {
 		r.add(r.outsiderSeverity(p.ID), Finding{Code: findCluster, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q, so they cannot connect.", p.title(), host, p.Cluster, r.Cluster),
 			Advice: "To connect them, give both the same Config.Cluster (--cluster), or none."})
-	case p.Error == node.NoteOutdated:
-		r.add(Problem, Finding{Code: findOutdated, Peer: p.ID,
-			Text:   fmt.Sprintf("%s at %s runs a release of go-zyre that is too old to connect.", p.title(), host),
-			Advice: upgradeAdvice})
 	case failed && errors.Is(p.Cause, link.ErrMechanism):
 		r.add(r.outsiderSeverity(p.ID), Finding{Code: findMechanism, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s uses a different security mechanism: %s.", p.title(), host, p.Error),
@@ -255,11 +248,8 @@ func (r *Evidence) checkStatics() {
 			cause = r.Setup.Reason(kind)
 			advice = r.Setup.Advice(kind)
 		}
-		switch s.Error {
-		case leaves.StaticIsLeaf:
+		if s.Error == leaves.StaticIsLeaf {
 			advice = "Use the address of a node that is not a leaf, or remove --leaf (Config.Leaf) from one of the two."
-		case node.NoteOutdated:
-			advice = upgradeAdvice
 		}
 		severity := Problem
 		if s.OfName != "" {

@@ -107,14 +107,6 @@ func securityFindings() []findingCase {
 			p.fail(fmt.Errorf("%w: its key is not on the list", link.ErrUnauthorized))
 			r.Peers = append(r.Peers, p)
 		}, []string{"not on this node's list", "keyring allow"}},
-		{findOutdated, Problem, func(r *Evidence) {
-			p := discoveredPeer(StateUnreachable)
-			p.Error = node.NoteOutdated
-			r.Peers = append(r.Peers, p)
-		}, []string{"too old", "Upgrade that node to 0.9.0"}},
-		{findStatic, Problem, func(r *Evidence) {
-			r.Static = []Static{{Dial: Dial{Error: node.NoteOutdated}}}
-		}, []string{"too old", "Upgrade that node to 0.9.0"}},
 		{findOtherKey, Problem, func(r *Evidence) {
 			p := discoveredPeer(StateUnreachable)
 			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, access.ErrOtherKey))

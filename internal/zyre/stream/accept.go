@@ -59,7 +59,6 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 	answer.isBlind = isBlind(tunnel.Socket(x.nc))
 	x.isPeerBlind = r.ciphers.Contains(wantsReceipts)
 	x.hasReceipts = answer.isBlind || x.isPeerBlind
-	answer.marksEnds = true
 	answer.hasReceipts = x.hasReceipts
 	answer.sourcePort = s.sourcePort
 	if h.cfg.Cert != nil {
@@ -89,9 +88,6 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !r.ciphers.Contains(endMarks) || !r.ciphers.Contains(knowsReceipts) {
-		return statusOutdated
-	}
 	s.peer = peer
 	s.port = r.port
 	if denied, ok := errors.AsType[*access.Refusal](h.checkRules(s)); ok {

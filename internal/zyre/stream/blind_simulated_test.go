@@ -1,12 +1,10 @@
 package stream
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"net"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 
@@ -19,37 +17,6 @@ type blindSocket struct{ net.Conn }
 func blind(nc net.Conn) net.Conn { return blindSocket{Conn: nc} }
 
 func (s blindSocket) CloseWrite() error { return s.Conn.(interface{ CloseWrite() error }).CloseWrite() }
-
-// alteredOffer replaces the end of a blind client's unencrypted request.
-type alteredOffer struct {
-	blindSocket
-	offer []byte
-}
-
-func (s alteredOffer) Write(p []byte) (int, error) {
-	if request, ok := bytes.CutSuffix(p, []byte{endMarks, knowsReceipts, wantsReceipts}); ok {
-		p = append(bytes.Clone(request), s.offer...)
-	}
-	return s.Conn.Write(p)
-}
-
-func TestAPeerWithoutEndMarksOrReceiptsIsRefused(t *testing.T) {
-	const unknown = 0x7f
-	for want, offers := range map[string][][]byte{
-		"refused the stream with status 7": {{unknown, knowsReceipts, wantsReceipts}, {endMarks, unknown, unknown}},
-		"upgrade it to 0.9.0":              {{endMarks, knowsReceipts, unknown}}, // so the reply has no receipts
-	} {
-		for _, offer := range offers {
-			runMesh(t, false, func(t *testing.T, m *testMesh) {
-				ann, _, _ := m.pair()
-				ann.wrap = func(nc net.Conn) net.Conn { return alteredOffer{blindSocket{nc}, offer} }
-				if err := ann.try("bob:80"); err == nil || !strings.Contains(err.Error(), want) {
-					t.Errorf("offer %x: got %v, want %q", offer, err, want)
-				}
-			})
-		}
-	}
-}
 
 func TestRepeatedExitsOfAPeerStartNoMoreGoroutines(t *testing.T) {
 	runMesh(t, false, func(t *testing.T, m *testMesh) {

@@ -206,8 +206,6 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 		return 0, withoutSocket(err)
 	case answer.status != statusOK:
 		return 0, h.refusal(s, answer.status)
-	case !answer.marksEnds, r.ciphers.Contains(wantsReceipts) && !answer.hasReceipts:
-		return 0, errOutdated
 	case h.cfg.Cert != nil && !r.ciphers.Contains(answer.cipher):
 		return 0, fmt.Errorf("%w: the peer chose a cipher that was not offered", errMalformed)
 	}

@@ -194,9 +194,8 @@ func TestClientChecksTheReply(t *testing.T) {
 	runMesh(t, true, func(t *testing.T, m *testMesh) {
 		ann, bob, _ := m.pair()
 		for want, answer := range map[string]reply{
-			"was not offered": {cipher: 9, marksEnds: true, hasReceipts: true, proofs: proofOf(true)},
-			"wrong proof":     {cipher: record.AES256GCM, marksEnds: true, hasReceipts: true, proofs: proofOf(false)},
-			"upgrade it":      {cipher: record.AES256GCM, hasReceipts: true, proofs: proofOf(true)},
+			"was not offered": {cipher: 9, hasReceipts: true, proofs: proofOf(true)},
+			"wrong proof":     {cipher: record.AES256GCM, hasReceipts: true, proofs: proofOf(false)},
 			"status 99":       {status: 99},
 			"not authorized":  {status: statusUnauthorized},
 			"may not call":    {status: statusMayNotCall},

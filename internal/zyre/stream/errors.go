@@ -15,7 +15,6 @@ var (
 	errNodeClosed  = describe("use of closed network connection: the node is closed", net.ErrClosed, node.ErrClosed)
 	errNoListener  = describe("connection refused: the node does not listen on this port", syscall.ECONNREFUSED)
 	errUnsupported = describe("the peer does not support streams: it runs another implementation", errors.ErrUnsupported)
-	errOutdated    = describe("the peer's go-zyre is too old for streams: upgrade it to 0.9.0 or later", errors.ErrUnsupported)
 	errTruncated   = describe("unexpected EOF: the connection ended before the peer closed the stream", io.ErrUnexpectedEOF)
 
 	errRevoked    = reset("the peer's key was revoked")

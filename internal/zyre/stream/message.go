@@ -20,9 +20,9 @@ const (
 	maxProofs = 2 * curve.ProofSize
 
 	// endMarks announces end records without security, and receipts on a relayed stream. The client
-	// offers it like a cipher, and the server sets it as a bit in its choice. Both ends require it.
+	// offers it like a cipher, and the server sets it as a bit in its choice. Release 0.11.0 requires it.
 	endMarks = 0x80
-	// knowsReceipts, which the server requires, announces receipts without a relay. A client also offers wantsReceipts
+	// knowsReceipts, which 0.11.0 requires too, announces receipts without a relay. A client also offers wantsReceipts
 	// if its socket is blind. The server sets withReceipts in its choice if either socket is, and blindServer for its own.
 	knowsReceipts = 0x81
 	wantsReceipts = 0x82
@@ -52,8 +52,7 @@ const (
 	statusMayNotServe
 	statusUnauthorized
 	statusUnknownPeer
-	statusTooMany  // never sent, because clients do not know it: the server closes the connection
-	statusOutdated // the client lacks endMarks or knowsReceipts
+	statusTooMany // never sent, because clients do not know it: the server closes the connection
 )
 
 // reply is the server's part of the handshake. A refusal has only a status.
@@ -61,8 +60,7 @@ type reply struct {
 	status      status
 	sourcePort  uint16
 	cipher      record.Cipher // 0 without security
-	marksEnds   bool
-	hasReceipts bool // even without a relay
+	hasReceipts bool          // even without a relay
 	isBlind     bool
 	proofs      []byte
 }
@@ -96,7 +94,7 @@ func (r *reply) encode() []byte {
 	b := append([]byte(magic), byte(r.status))
 	b = binary.BigEndian.AppendUint16(b, r.sourcePort)
 	choice := byte(r.cipher)
-	if r.marksEnds {
+	if r.status == statusOK {
 		choice |= endMarks
 	}
 	if r.hasReceipts {
@@ -119,7 +117,6 @@ func parseReply(b []byte) (reply, error) {
 		status:      status(b[0]),
 		sourcePort:  binary.BigEndian.Uint16(b[1:]),
 		cipher:      record.Cipher(b[3] &^ (endMarks | withReceipts | blindServer)),
-		marksEnds:   b[3]&endMarks != 0,
 		hasReceipts: b[3]&withReceipts != 0,
 		isBlind:     b[3]&blindServer != 0,
 		proofs:      b[4:],

@@ -20,7 +20,7 @@ var (
 	ErrForgotten = errors.New(keepsCopy + "because this host has no record of a version that it has published, as after restoring a backup; " +
 		"replace the file while the offer runs, or if it is the right version, publish it once without --stay")
 	ErrReplaced = errors.New(keepsCopy + "which has already replaced this version; " +
-		"to roll back, upgrade zyre on the publisher and publish again")
+		"to roll back, send it with zyre publish")
 )
 
 // A Source identifies who offers a file. Publishers that do not number their publications, such as

@@ -257,7 +257,6 @@ func (e *Tally) followTurn(now time.Time, id string) {
 	default:
 		if isUnsent {
 			r.trialBegan = now
-			r.wasWaiting = r.counts[Waiting] > 0
 		}
 		turn = turn.running(r)
 		if r.counts[Failed] > 0 {
@@ -336,7 +335,7 @@ func (e *Tally) applyTurn(s subject, report Report) Report {
 	case turn.Earlier && e.progress.Stopped:
 		next.Reason = "confirmed these files in an earlier run, and was not asked again"
 	case r != nil && r.peer.Kind == Legacy:
-		next.Reason = "was left out, because it cannot report results: --batch needs zyre receive of release 0.9.0 or later"
+		next.Reason = "was left out, because it cannot report results: --batch needs zyre receive"
 	case e.progress.Stopped:
 		next.Reason = "the roll-out stopped before its turn"
 	case r != nil && r.awaitsTurn():

@@ -42,7 +42,6 @@ type attempt struct {
 	hadTurn     bool // it holds a turn, or has finished one
 	mayDownload bool // its turn has been stored
 	hasAnswered bool
-	wasWaiting  bool      // it had a result Waiting before it was sent anything
 	hasWorked   bool      // it has been sent a file, or its command has been queued
 	hasCopy     bool      // it has Installs.File, and has been connected ever since
 	isCounted   bool      // its last transfer counts as an install, but has no result yet

@@ -23,7 +23,7 @@ func (e *Tally) awaitsTrial(now time.Time, id string, r *receiver) bool {
 			if holder.peer.Kind == Runs && age < gatherTime {
 				return true
 			}
-		case !turn.Command, holder != nil && e.isStuck(holder, age):
+		case !turn.Command, holder != nil && e.isStuck(holder):
 		case age < e.cfg.Wait:
 			return true
 		default:
@@ -46,10 +46,7 @@ func (r *receiver) isBusy() bool {
 	return slices.ContainsFunc(r.files, func(f File) bool { return r.results[f].Blocked })
 }
 
-// isStuck reports whether r has been offered the files, but cannot store them. A receiver of release 0.10.0 does not
-// set Result.Blocked, so it shows that by waiting for its command before it has any of the files.
-func (e *Tally) isStuck(r *receiver, age time.Duration) bool {
-	hasArrived := func(f File) bool { return e.cfg.Transfer(r.peer.Identity, f).State == OK }
-	isBlocked := r.wasWaiting && r.counts[Waiting] > 0 && age >= gatherTime && !slices.ContainsFunc(r.files, hasArrived)
-	return isBlocked || (r.counts[Refused] == len(r.files) && e.isBlameless(r))
+// isStuck reports whether r has been offered the files, but cannot store them.
+func (e *Tally) isStuck(r *receiver) bool {
+	return r.counts[Refused] == len(r.files) && e.isBlameless(r)
 }

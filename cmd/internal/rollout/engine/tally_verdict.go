@@ -15,7 +15,7 @@ const (
 	refusalTimeout = 3 * time.Second
 )
 
-const cannotReinstallReason = "it cannot reinstall, and was left out: --reinstall needs zyre receive of release 0.9.0 or later"
+const cannotReinstallReason = "it cannot reinstall, and was left out: --reinstall needs zyre receive"
 
 // The types of reports.
 const (

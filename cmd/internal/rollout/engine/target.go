@@ -82,7 +82,7 @@ func (t *Target) isSupersededIn(item *Item) bool {
 }
 
 // LacksStamps reports whether items show a stored or ignored version, but no publication. They then come from a
-// receiver that is too old, or from a full snapshot.
+// full snapshot, or from one that an earlier release has stored.
 func LacksStamps(items []Item) bool {
 	needsStamp := slices.ContainsFunc(items, func(item Item) bool { return !item.NotStored || item.IsIgnored() })
 	return needsStamp && !slices.ContainsFunc(items, func(item Item) bool { return item.Stamp != "" })

@@ -11,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/base/text/exactjson"
 	"github.com/zyremesh/go-zyre/internal/lease/record"
 )
 
@@ -24,7 +25,8 @@ var errKey = fmt.Errorf("a key must have 1 to %d bytes of UTF-8, without control
 // after its function has returned.
 //
 // Values are converted by package encoding/json. If that fails, or a written key is invalid, the transaction has no
-// effect, and Update returns that error.
+// effect, and Update returns that error. So it does for a value that JSON cannot hold: one that contains a string that
+// is not UTF-8, or a struct whose fields are all unexported.
 type Tx struct {
 	content *record.Content // nil after the transaction
 	writes  map[string]string
@@ -60,7 +62,7 @@ func (tx *Tx) All[T any](prefix string) iter.Seq2[string, T] {
 
 // Set sets the value of a key. A key has 1 to 255 bytes of UTF-8, without control characters.
 func (tx *Tx) Set(key string, value any) {
-	text, err := json.Marshal(value)
+	text, err := exactjson.Marshal(value)
 	tx.check(key, err)
 	tx.put(key, string(text))
 }

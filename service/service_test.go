@@ -192,6 +192,13 @@ func TestTyped(t *testing.T) {
 	if _, err := m[0].Call(meshtest.Context(t), "add", []byte("{")); !errors.As(err, &failure) || failure.Code != 400 {
 		t.Error(err)
 	}
+	serve(t, m[1], "bytes", service.Func(func(_ context.Context, b []byte) (string, error) { return string(b), nil }))
+	if _, err := service.Do[string](meshtest.Context(t), m[0], "bytes", []byte("caf\xe9")); !errors.As(err, &failure) || failure.Code != 500 {
+		t.Errorf("a result that is not UTF-8: %v", err)
+	}
+	if _, err := service.Do[int](meshtest.Context(t), m[0], "add", struct{ a int }{1}); err == nil || errors.As(err, &failure) {
+		t.Errorf("a request without exported fields: %v", err)
+	}
 }
 
 func TestCloseDrains(t *testing.T) {

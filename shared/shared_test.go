@@ -248,6 +248,9 @@ func TestTyped(t *testing.T) {
 	if err := errors.Join(cells.Set(meshtest.Context(t), "c", cell{1, 2}), m[0].Set(meshtest.Context(t), "d", []byte("no JSON"))); err != nil {
 		t.Fatal(err)
 	}
+	if err := shared.Of[string](m[0]).Set(meshtest.Context(t), "c", "caf\xe9"); err == nil {
+		t.Error("Set accepts a string that is not UTF-8")
+	}
 	if e, ok := cells.Get("c"); !ok || e.Value != (cell{1, 2}) {
 		t.Errorf("%+v, %v", e, ok)
 	}

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/text/exactjson"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,9 +33,10 @@ type TypedChange[T any] struct {
 // Of returns a view of sm with values of type T.
 func Of[T any](sm *Map) Typed[T] { return Typed[T]{sm} }
 
-// Set encodes value as JSON, and calls [Map.Set].
+// Set encodes value as JSON, and calls [Map.Set]. It returns an error if value contains a string that is not UTF-8,
+// or a struct whose fields are all unexported.
 func (t Typed[T]) Set(ctx context.Context, key string, value T, opts ...SetOption) error {
-	b, err := json.Marshal(value)
+	b, err := exactjson.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("map %q: the value of %q: %w", t.name, key, err)
 	}

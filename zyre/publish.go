@@ -2,11 +2,11 @@ package zyre
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/base/text/exactjson"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/internal/zyre/topic"
@@ -45,9 +45,10 @@ func (n *Node) Publish(ctx context.Context, topic string, payload []byte) error 
 }
 
 // PublishJSON is like [Node.Publish], with the JSON encoding of v as the payload. Subscribers read it
-// with [Publication.Decode].
+// with [Publication.Decode]. It returns an error if v contains a string that is not UTF-8, or a struct
+// whose fields are all unexported.
 func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
-	payload, err := json.Marshal(v)
+	payload, err := exactjson.Marshal(v)
 	if err != nil {
 		return fmt.Errorf("zyre: cannot encode the message for %.64q: %w", topic, err)
 	}

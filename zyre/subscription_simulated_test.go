@@ -97,8 +97,10 @@ func TestTopicErrors(t *testing.T) {
 		_, err := pub.Subscribe("a#")
 		want(err, zyre.ErrInvalidTopic, "whole level")
 		want(small.Leave("@topics/#"), zyre.ErrInvalidGroup, "subscriptions")
-		if err := pub.PublishJSON(ctx, "a", func() {}); err == nil {
-			t.Error("PublishJSON accepts a function")
+		for _, v := range []any{func() {}, "caf\xe9", struct{ hidden int }{1}} {
+			if err := pub.PublishJSON(ctx, "a", v); err == nil {
+				t.Errorf("PublishJSON accepts %T", v)
+			}
 		}
 		if err := (zyre.Publication{Topic: "a", Payload: []byte("{")}).Decode(new(int)); err == nil {
 			t.Error("Decode accepts malformed JSON")

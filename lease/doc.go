@@ -37,7 +37,8 @@
 //
 // The voters can store a record for the holder: up to 8 MiB of keys with JSON values, which the next
 // holder inherits. [Term.Update] runs linearizable transactions on it. The record survives the loss of
-// a minority of the voters' disks. Its first use needs all voters.
+// a minority of the voters' disks. After the loss of a quorum, Update waits for an operator. The first use
+// needs all voters.
 //
 // Only the holder can use the record, so it typically offers a service during its term. To make a
 // request safe to repeat across holders, store its ID with its result in the same transaction, as
@@ -60,11 +61,12 @@
 //
 // All nodes must use the same list of voters. To change the list, first stop all voters and candidates.
 // Each voter's file starts with the highest epoch that the voter has seen. Copy the file with the
-// greatest such number to every voter on the new list, and then restart the nodes. If the lease has a
-// record, keep a quorum of the old voters on the new list, and let an Update succeed before the next change.
+// greatest such number to every voter on the new list. Do the same with the newest ".record" file, if any.
+// Then restart the nodes.
 //
 // Never restore a voter's state file from a backup, and never run two copies of a voter. To restore the
-// record, stop all voters and candidates, and copy the same ".record" file to every voter.
+// record, stop all voters and candidates, and copy the same ".record" file to every voter. To start with
+// an empty record, delete those files instead, and remove the word "record" from every state file.
 //
 // # Slow links
 //

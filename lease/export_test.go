@@ -14,11 +14,11 @@ func VoteOnDisk(m *service.Mesh, name, file string, log *slog.Logger, disk func(
 	if err != nil {
 		return nil, err
 	}
-	r, err := recordfile.Open(f.path+".record", log)
+	r, err := recordfile.Open(f.path+".record", f.last.hasRecord, log)
 	if err != nil {
 		return nil, err
 	}
-	return startVoter(m, name, faultyFile{f, disk}, f.last, r, log)
+	return startVoter(m, name, faultyFile{f, disk}, f.last.Kept, r, log)
 }
 
 type faultyFile struct {
@@ -27,7 +27,10 @@ type faultyFile struct {
 }
 
 func (f faultyFile) save(kept engine.Kept) (bool, error) {
-	if kept != f.last {
+	f.turn <- struct{}{}
+	isChange := kept != f.last.Kept
+	<-f.turn
+	if isChange {
 		if err := f.disk(); err != nil {
 			return false, err
 		}

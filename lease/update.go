@@ -38,7 +38,8 @@ var (
 // take effect or none, and the next successful Update shows which. Otherwise, they have no effect.
 //
 // Update waits for a quorum until ctx is done or the term ends. The error then matches ctx.Err() and names the voters
-// that are missing, or it matches [ErrLost]. The first Update with a list of voters needs all of them.
+// that are missing, or it matches [ErrLost]. The first Update with a list of voters needs all of them. If a quorum
+// of voters has lost its copies, Update waits until an operator restores the record, and logs an error.
 func (t *Term) Update(ctx context.Context, f func(*Tx) error) error {
 	if err := goroutine.CheckReentry(t.lease.candidate.mesh.Node()); err != nil {
 		return err
@@ -169,6 +170,11 @@ func (w *recordWriter) perform(fx record.Effects) {
 	for _, trouble := range fx.Troubles {
 		w.work.Go(func() { w.report(trouble) }) // A logger may block.
 	}
+	if fx.IsLost {
+		w.work.Go(func() {
+			w.term.lease.log.Error("transactions wait, because "+record.LostText, "lease", w.term.lease.candidate.name)
+		})
+	}
 	w.alarm.Set(clock.MonoSinceBoot(), w.engine.Next())
 }
 
@@ -207,11 +213,6 @@ func (w *recordWriter) call(ask record.Ask) (response record.Change, err error) 
 	body := ask.Change.Append(make([]byte, 0, record.MaxHead+len(ask.Change.Lines)))
 	answer, err := c.mesh.Call(w.term.ctx, voterEndpoint(c.name, string(ask.Verb)), body,
 		service.To(ask.Voter), service.ToKey(key), service.NoWait(), service.Patience(recordTimeout))
-	if failure, hasFailed := errors.AsType[*service.Failure](err); hasFailed && failure.Code == codeNoEndpoint {
-		return response, errors.New("it cannot store records: upgrade it")
-	} else if hasFailed && failure.Code == machine.CodeDenied { // An old voter checks the rules for an unknown endpoint.
-		return response, fmt.Errorf("%w; if the rules let this member hold the lease, upgrade that voter", err)
-	}
 	if err != nil {
 		return response, err
 	}
@@ -223,6 +224,3 @@ func (w *recordWriter) call(ask record.Ask) (response record.Change, err error) 
 	}
 	return record.Parse(answer)
 }
-
-// codeNoEndpoint is the code of a call to an endpoint that a service lacks.
-const codeNoEndpoint = 404

@@ -132,6 +132,8 @@ func TestATransactionSeesItsWritesAndFailsAsAWhole(t *testing.T) {
 			"own":              func(*lease.Tx) error { return errOwn },
 			"cannot unmarshal": func(tx *lease.Tx) error { tx.Get[string]("k/a"); return errOwn },
 			"unsupported type": func(tx *lease.Tx) error { tx.Set("f", t.Name); return nil },
+			"must be UTF-8":    func(tx *lease.Tx) error { tx.Set("k", "caf\xe9"); return nil },
+			"exported fields":  func(tx *lease.Tx) error { tx.Set("k", errOwn); return nil },
 			`""`:               func(tx *lease.Tx) error { tx.Delete(""); return nil },
 			`"a\tb"`:           func(tx *lease.Tx) error { tx.Set("a\tb", 1); return nil },
 			`"\xff"`:           func(tx *lease.Tx) error { tx.Set("\xff", 1); return nil },

@@ -30,6 +30,11 @@ func (v *Voter) handleRecord(_ context.Context, r *service.Request) ([]byte, err
 	}
 	_, verb, _ := strings.Cut(r.Name, ".")
 	response, err := v.record.Serve(record.Verb(verb), request)
+	if err == nil && !v.isNoted {
+		// The copy is on disk first, so that a crash cannot make a new one count as lost.
+		err = v.store.noteRecord()
+		v.isNoted = err == nil
+	}
 	v.endRecord(err)
 	if err != nil {
 		return nil, service.Fail(machine.CodeNotSaved, err.Error())

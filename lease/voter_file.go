@@ -11,20 +11,31 @@ import (
 	"github.com/zyremesh/go-zyre/lease/internal/engine"
 )
 
-// maxFileSize limits how much of a voter's file is read. A valid line has at most 65 bytes.
+// maxFileSize limits how much of a voter's file is read. A valid line has at most 72 bytes.
 const maxFileSize = 4096
+
+// recordWord ends the line of a voter that knows that its lease has a record. Operators copy that line to new voters,
+// and to those that have lost their disks, which then know that they lack a copy.
+const recordWord = "record"
 
 // The reasons why a voter file is damaged.
 var (
 	errEmpty = errors.New("it is empty")
-	errLine  = errors.New("expected a line with two numbers and an ID")
+	errLine  = errors.New("expected a line with two numbers, an ID, and perhaps the word " + recordWord)
 )
 
-// A voterFile is the locked file of a voter. It is not safe for concurrent use.
+// A voterFile is the locked file of a voter. Its methods save and noteRecord may run concurrently.
 type voterFile struct {
 	path string
+	turn chan struct{} // is full while one of them uses the file, and the fields below
 	lock *disk.Locked
-	last engine.Kept // what was last read or written
+	last voterState // what was last read or written
+}
+
+// A voterState is the content of a voter's file.
+type voterState struct {
+	engine.Kept
+	hasRecord bool
 }
 
 // openVoterFile locks and reads a file. It creates a missing one.
@@ -33,7 +44,7 @@ func openVoterFile(path string) (*voterFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &voterFile{path: path}
+	f := &voterFile{path: path, turn: make(chan struct{}, 1)}
 	// Reject a file of another format before creating a lock file next to it.
 	if _, err := f.read(); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -43,7 +54,7 @@ func openVoterFile(path string) (*voterFile, error) {
 	}
 	f.last, err = f.read()
 	if errors.Is(err, fs.ErrNotExist) {
-		err = f.write(engine.Kept{})
+		err = f.write(voterState{})
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.close())
@@ -71,28 +82,33 @@ func (f *voterFile) takeLock() error {
 	return nil
 }
 
-func (f *voterFile) read() (engine.Kept, error) {
+func (f *voterFile) read() (voterState, error) {
 	if _, err := disk.PrepareStore(f.path); err != nil {
-		return engine.Kept{}, err // opening a named pipe would block
+		return voterState{}, err // opening a named pipe would block
 	}
 	data, err := textfile.Bytes(f.path, maxFileSize, textfile.Anyone)
 	if errors.Is(err, textfile.ErrSize) {
-		return engine.Kept{}, f.damaged(errLine)
+		return voterState{}, f.damaged(errLine)
 	}
 	if err != nil {
-		return engine.Kept{}, err
+		return voterState{}, err
 	}
 	text, decodeErr := textfile.DecodeStored(data) // users copy the file between voters; text is "" after an error
-	state, err := engine.ParseState(text + " 0")
+	words := strings.Fields(text)
+	hasRecord := len(words) == 4 && words[3] == recordWord
+	if hasRecord {
+		words = words[:3]
+	}
+	state, err := engine.ParseState(strings.Join(words, " ") + " 0")
 	switch {
 	case len(data) == 0:
-		return engine.Kept{}, f.damaged(errEmpty)
+		return voterState{}, f.damaged(errEmpty)
 	case errors.Is(decodeErr, textfile.ErrZeros):
-		return engine.Kept{}, f.damaged(errors.New("it contains zeros, which can happen after a power cut"))
-	case err != nil, len(strings.Fields(text)) != 3:
-		return engine.Kept{}, f.damaged(errLine)
+		return voterState{}, f.damaged(errors.New("it contains zeros, which can happen after a power cut"))
+	case err != nil, len(words) != 3:
+		return voterState{}, f.damaged(errLine)
 	}
-	return state.Kept, nil
+	return voterState{state.Kept, hasRecord}, nil
 }
 
 func (f *voterFile) damaged(cause error) error {
@@ -100,17 +116,35 @@ func (f *voterFile) damaged(cause error) error {
 		"and replace it with a copy of whichever other voter's state file starts with the highest number", f.path, cause)
 }
 
-func (f *voterFile) write(kept engine.Kept) error {
-	err := disk.SaveBytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", kept.Highest, kept.Epoch, kept.Holder))
+func (f *voterFile) write(state voterState) error {
+	line := fmt.Sprintf("%d %d %s", state.Highest, state.Epoch, state.Holder)
+	if state.hasRecord {
+		line += " " + recordWord
+	}
+	err := disk.SaveBytes(f.path, 0o600, []byte(line+"\n"))
 	if err == nil {
-		f.last = kept
+		f.last = state
 	}
 	return err
 }
 
 // save writes kept to the file. It reports whether it restored a file that a user had moved or changed.
-// It does not overwrite a file of another format.
 func (f *voterFile) save(kept engine.Kept) (restored bool, err error) {
+	f.turn <- struct{}{}
+	defer func() { <-f.turn }()
+	return f.update(voterState{kept, f.last.hasRecord})
+}
+
+// noteRecord makes the file say that the lease has a record.
+func (f *voterFile) noteRecord() error {
+	f.turn <- struct{}{}
+	defer func() { <-f.turn }()
+	_, err := f.update(voterState{f.last.Kept, true})
+	return err
+}
+
+// update makes the file contain state. It does not overwrite a file of another format.
+func (f *voterFile) update(state voterState) (restored bool, err error) {
 	if err := f.takeLock(); err != nil {
 		return false, err
 	}
@@ -120,10 +154,10 @@ func (f *voterFile) save(kept engine.Kept) (restored bool, err error) {
 		return false, err
 	}
 	changed := gone || found != f.last
-	if !changed && found == kept {
+	if !changed && found == state {
 		return false, nil
 	}
-	if err := f.write(kept); err != nil {
+	if err := f.write(state); err != nil {
 		return false, err
 	}
 	return changed, nil

@@ -72,10 +72,10 @@ func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
 			check.Must(f, c.change(f.path))
 			restored, err := f.save(kept)
 			found, _ := f.read()
-			if c.refusal == "" && (err != nil || !restored || found != kept) {
+			if c.refusal == "" && (err != nil || !restored || found.Kept != kept) {
 				t.Errorf("save returns %v, %v, and the file has %v", restored, err, found)
 			}
-			if c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal) || found == kept) {
+			if c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal) || found.Kept == kept) {
 				t.Errorf("save returns %v, and the file has %v", err, found)
 			}
 		})

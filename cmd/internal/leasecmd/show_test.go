@@ -31,7 +31,7 @@ func newVoterFile(t *testing.T) string {
 
 // storeRecord gives a voter a copy from epoch 7, with one frame for each text of lines.
 func storeRecord(t *testing.T, file string, texts ...string) {
-	f := check.Must(recordfile.Open(file+".record", slog.New(slog.DiscardHandler)))
+	f := check.Must(recordfile.Open(file+".record", false, slog.New(slog.DiscardHandler)))
 	change := record.Change{Ballot: record.Ballot{Epoch: 7}}
 	check.Must(f.Serve(record.Open, change))
 	for _, text := range texts {

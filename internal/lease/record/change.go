@@ -26,8 +26,8 @@ type Ballot struct{ Epoch, Nonce uint64 }
 // A Version identifies the content that a record had when the term with Epoch had written Offset bytes.
 type Version struct{ Epoch, Offset uint64 }
 
-// Damaged is the version of a copy whose file was found damaged. It is blank.
-var Damaged = Version{Offset: 1}
+// Lost is the version of a copy whose file was found damaged, or missing although its voter knows of a record. It is blank.
+var Lost = Version{Offset: 1}
 
 // IsBlank reports whether no holder has filled the copy. It may be new, or may have lost confirmed writes.
 func (v Version) IsBlank() bool { return v.Epoch == 0 }

@@ -104,11 +104,11 @@ func TestALargeChangeIsRepeatedSlowly(t *testing.T) {
 	for fx := h.Tick(now); now < mono.Time(10*time.Minute); {
 		switch {
 		case h.IsConfirmed(0) && h.Size() == 0:
-			h.Commit(now, AppendLine(nil, "a", strings.Repeat("x", 2<<20)))
+			_, fx = h.Commit(now, AppendLine(nil, "a", strings.Repeat("x", 2<<20)))
 		case len(fx.Asks) == 0:
 			now = h.Next()
 			fx = h.Tick(now)
-		case fx.Asks[0].Verb == Put:
+		case len(fx.Asks[0].Change.Lines) > 0:
 			sent += len(fx.Asks[0].Change.Lines)
 			fx = h.Failed(now, id, "full")
 		default:

@@ -24,7 +24,11 @@ const (
 	maxEpochLead = 500_000_000
 )
 
-const damagedText = "its copy is damaged: if a quorum of copies is damaged or missing, restore the record"
+const lostCopyText = "its copy is missing or damaged"
+
+// LostText explains why a record cannot be loaded: see Effects.IsLost.
+const LostText = "a quorum of voters has no copy of the record, so its latest writes may be lost: " +
+	"stop all voters, and restore the record or reset it, as the guide to backups describes"
 
 var retryBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: time.Second}
 
@@ -40,6 +44,7 @@ type Ask struct {
 type Effects struct {
 	Asks       []Ask
 	IsFenced   bool      // a later term has opened the record, so this one must end
+	IsLost     bool      // the record has begun to wait for an operator, which must be logged
 	HasChanged bool      // the result of IsConfirmed may have changed
 	Troubles   []Trouble // to be logged
 }
@@ -61,6 +66,8 @@ type Holder struct {
 	voters    []voter
 	isLoaded  bool
 	isFenced  bool
+	isLost    bool    // when all voters last answered, confirmed writes may have been on none of them
+	isNew     bool    // the record was loaded from blank copies, and a quorum of them is still blank
 	inherited Version // the version that was loaded
 	journal   []byte  // the last writes of this term
 	offset    uint64  // how many bytes this term has written
@@ -73,7 +80,7 @@ type voter struct {
 	id        zre.ID
 	isOpen    bool    // its fence is this term's ballot
 	version   Version // valid if isOpen
-	isFilled  bool    // a term with the same list of voters has written that version
+	list      uint64  // its Change.Voters
 	confirmed uint64  // the number of the last transaction that it has confirmed
 
 	asking   Verb      // the request in flight, or ""
@@ -107,7 +114,7 @@ func (h *Holder) voter(id zre.ID) *voter {
 }
 
 // IsConfirmed reports whether the record is loaded, and a quorum has confirmed the transactions up to number n.
-func (h *Holder) IsConfirmed(n uint64) bool { return h.isLoaded && h.confirmed >= n }
+func (h *Holder) IsConfirmed(n uint64) bool { return h.isLoaded && !h.isNew && h.confirmed >= n }
 
 // Commit adds a transaction with its writes, and returns its number. One without writes needs confirmation too,
 // because a later term may have changed what it has read.
@@ -139,12 +146,12 @@ func (h *Holder) Answered(now mono.Time, id zre.ID, response Change) Effects {
 	var fx Effects
 	v.isOpen = true
 	v.version = response.To
-	v.isFilled = !response.To.IsBlank() && response.Voters == h.list
+	v.list = response.Voters
 	switch v.asking {
 	case Open:
-		if v.version == Damaged && !v.isReported {
+		if v.version == Lost && !v.isReported {
 			v.isReported = true
-			fx.Troubles = append(fx.Troubles, Trouble{id, damagedText})
+			fx.Troubles = append(fx.Troubles, Trouble{id, lostCopyText})
 		}
 	case Read:
 		h.load(response, &fx)
@@ -153,14 +160,8 @@ func (h *Holder) Answered(now mono.Time, id zre.ID, response Change) Effects {
 		v.due = now.Add(probeInterval)
 	}
 	v.asking = ""
+	h.checkLoss(now, &fx)
 	return h.ask(now, fx)
-}
-
-func (h *Holder) load(whole Change, fx *Effects) {
-	h.Apply(whole.Lines)
-	h.inherited = whole.To
-	h.isLoaded = true
-	fx.HasChanged = true
 }
 
 // confirm handles a successful Put.
@@ -169,6 +170,10 @@ func (h *Holder) confirm(v *voter, fx *Effects) {
 		fx.Troubles = append(fx.Troubles, Trouble{Voter: v.id})
 	}
 	*v = voter{id: v.id, isOpen: true, version: v.version, confirmed: v.putting}
+	if h.isNew && !h.isQuorumBlank() {
+		h.isNew = false
+		fx.HasChanged = true
+	}
 	numbers := make([]uint64, len(h.voters))
 	for i := range h.voters {
 		numbers[i] = h.voters[i].confirmed
@@ -241,39 +246,13 @@ func (h *Holder) ask(now mono.Time, fx Effects) Effects {
 	return fx
 }
 
-// source returns the voter from which the record can be loaded now, or nil. That is the newest of a quorum. A voter that
-// is blank or was on another list may lack confirmed writes, so it counts only if all have answered. If a quorum is
-// blank, those writes may be lost, which is known only after damage.
-func (h *Holder) source() (newest *voter) {
-	open, filled, blank, hasDamage := 0, 0, 0, false
-	for i := range h.voters {
-		v := &h.voters[i]
-		switch {
-		case h.isLoaded || v.asking == Read:
-			return nil
-		case !v.isOpen:
-			continue
-		case v.isFilled:
-			filled++
-		case v.version.IsBlank():
-			blank++
-			hasDamage = hasDamage || v.version == Damaged
-		}
-		open++
-		if newest == nil || v.version.Compare(newest.version) > 0 || (v.version == newest.version && v.id == h.self) {
-			newest = v
-		}
-	}
-	if filled >= h.quorum() || (open == len(h.voters) && (!hasDamage || blank < h.quorum())) {
-		return newest
-	}
-	return nil
-}
-
 // changeFrom returns what a copy lacks: the end of the journal, or else the whole content. A term's first change also
 // stamps the inherited content with its epoch, which settles the writes that an earlier term has left in doubt.
 func (h *Holder) changeFrom(from Version) Change {
 	change := Change{Ballot: h.ballot, To: Version{h.ballot.Epoch, h.offset}, Voters: h.list}
+	if h.isNew {
+		change.Voters = h.newList()
+	}
 	missed := ^uint64(0)
 	if from.Epoch == h.ballot.Epoch {
 		missed = h.offset - from.Offset
@@ -291,6 +270,9 @@ func (h *Holder) changeFrom(from Version) Change {
 
 // Reason explains why a quorum has not confirmed the last transaction.
 func (h *Holder) Reason() string {
+	if h.isLost {
+		return "an operator: " + LostText
+	}
 	var reasons []string
 	for i := range h.voters {
 		v, reason := &h.voters[i], ""
@@ -299,9 +281,9 @@ func (h *Holder) Reason() string {
 			reason = v.trouble
 		case v.asking != "":
 			reason = "no response yet"
-		case !h.isLoaded && v.version == Damaged:
-			reason = damagedText
-		case !h.isLoaded && !v.isFilled:
+		case !h.isLoaded && v.version == Lost:
+			reason = lostCopyText
+		case !h.isLoaded && !h.isFilled(v):
 			reason = "it has no copy yet for this list of voters, so it counts only once all voters have answered"
 		default:
 			continue

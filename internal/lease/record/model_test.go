@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,11 +30,14 @@ type model struct {
 	epoch   uint64
 	clock   int64
 	history []porcupine.Operation
+	waits   int     // how often a term has found the record lost
+	backup  *Change // the newest copy that any voter has had
 }
 
 type rules struct {
 	voters      int
 	termsExpire bool // a term stops before the next begins, and voters may lose their disks
+	losesQuorum bool // they may lose any number of disks, and an operator restores the record after a while
 	hasNoFence  bool
 }
 
@@ -49,9 +54,10 @@ var register = porcupine.Model{
 	Step: func(state, input, _ any) (bool, any) { return state == input.(swap).old, input.(swap).next },
 }
 
-// play reports whether the history of a seed is linearizable, and how many transactions were confirmed.
-func play(r rules, seed uint64) (isLinearizable bool, confirmed int) {
-	m := &model{rules: r, rng: rand.New(rand.NewPCG(seed, 0)), copies: map[zre.ID]*Copy{}, boots: map[zre.ID]int{}}
+// play reports whether the history of a seed is linearizable, how many transactions were confirmed, and how often
+// the record was found lost.
+func play(r rules, seed uint64) (isLinearizable bool, confirmed, waits int) {
+	m := &model{rules: r, rng: rand.New(rand.NewPCG(seed, 0)), copies: map[zre.ID]*Copy{}, boots: map[zre.ID]int{}, backup: new(Change)}
 	for i := range r.voters {
 		m.ids = append(m.ids, zre.ID{byte(i + 1)})
 		m.copies[m.ids[i]] = new(Copy)
@@ -81,7 +87,7 @@ func play(r rules, seed uint64) (isLinearizable bool, confirmed int) {
 			delete(inDoubt, old)
 		}
 	}
-	return porcupine.CheckOperations(register, m.history), confirmed
+	return porcupine.CheckOperations(register, m.history), confirmed, m.waits
 }
 
 func (m *model) upTo(d time.Duration) time.Duration { return time.Duration(m.rng.Int64N(int64(d))) }
@@ -105,8 +111,36 @@ func (m *model) begin() {
 	tick()
 }
 
+// loseQuorum wipes a quorum of voters, or more. They lose their state files too only if a copy remains as evidence.
+func (m *model) loseQuorum() {
+	order := m.rng.Perm(m.voters)
+	lost := m.voters/2 + 1 + m.rng.IntN(m.voters/2+1)
+	hasEvidence := slices.ContainsFunc(order[lost:], func(i int) bool { return m.copies[m.ids[i]].Version.Offset > Lost.Offset })
+	for _, i := range order[:lost] {
+		*m.copies[m.ids[i]] = Copy{Version: Lost}
+		if hasEvidence {
+			m.copies[m.ids[i]].Version.Offset = m.rng.Uint64N(2)
+		}
+		m.boots[m.ids[i]]++
+	}
+}
+
+// restore does what an operator does: it stops all holders, and gives every voter one copy.
+func (m *model) restore() {
+	for _, id := range m.ids {
+		*m.copies[id] = Copy{}
+		m.copies[id].Apply(m.backup)
+		m.boots[id]++
+	}
+	m.begin()
+}
+
 // loseDisk wipes a voter, unless too many are blank already.
 func (m *model) loseDisk() {
+	if m.losesQuorum && m.rng.IntN(4) == 0 {
+		m.loseQuorum()
+		return
+	}
 	blank := 1
 	for _, c := range m.copies {
 		if c.Version.IsBlank() {
@@ -152,6 +186,13 @@ func (m *model) perform(t *term, fx Effects) {
 		}
 	}
 	t.isOver = t.isOver || fx.IsFenced
+	if fx.IsLost && !t.isOver {
+		m.waits++
+		if !strings.Contains(t.Reason(), LostText) {
+			panic("the term does not say why it waits: " + t.Reason())
+		}
+		m.After(m.upTo(5*time.Second), m.restore)
+	}
 	for _, ask := range fx.Asks {
 		if !t.isOver {
 			m.send(t, ask)
@@ -185,16 +226,23 @@ func (m *model) send(t *term, ask Ask) {
 				c.Fence = ask.Change.Ballot
 			}
 			response := serve(c, ask)
+			if !c.Version.IsBlank() && c.Version.Compare(m.backup.To) > 0 {
+				m.backup = c.Whole()
+			}
 			m.After(m.delay(), func() { end(func() Effects { return t.Answered(m.Now, ask.Voter, response) }) })
 		})
 	}
 }
 
 func TestTheRecordIsLinearizable(t *testing.T) {
-	for _, r := range []rules{{voters: 3}, {voters: 5}, {voters: 3, termsExpire: true}, {voters: 5, termsExpire: true}} {
-		seeds, total := long.Pick[uint64](40, 1000), 0
+	for _, r := range []rules{
+		{voters: 3}, {voters: 5}, {voters: 3, termsExpire: true}, {voters: 5, termsExpire: true},
+		{voters: 3, termsExpire: true, losesQuorum: true}, {voters: 5, termsExpire: true, losesQuorum: true},
+	} {
+		seeds, total, allWaits := long.Pick[uint64](40, 1000), 0, 0
 		for seed := range seeds {
-			isLinearizable, confirmed := play(r, seed)
+			isLinearizable, confirmed, waits := play(r, seed)
+			allWaits += waits
 			if total += confirmed; !isLinearizable {
 				t.Fatalf("%+v, seed %d: not linearizable", r, seed)
 			}
@@ -202,12 +250,15 @@ func TestTheRecordIsLinearizable(t *testing.T) {
 		if t.Logf("%+v: %d confirmed transactions", r, total); total < 15*int(seeds) {
 			t.Errorf("%+v: too few", r)
 		}
+		if r.losesQuorum != (allWaits > 0) {
+			t.Errorf("%+v: the record was found lost %d times", r, allWaits)
+		}
 	}
 }
 
 func TestTheModelFailsWithoutTheFence(t *testing.T) {
 	for seed := range uint64(200) {
-		if isLinearizable, _ := play(rules{voters: 3, hasNoFence: true}, seed); !isLinearizable {
+		if isLinearizable, _, _ := play(rules{voters: 3, hasNoFence: true}, seed); !isLinearizable {
 			return
 		}
 	}

@@ -28,7 +28,7 @@ func TestScripts(t *testing.T) {
 // A script plays holders with the voters A, B and C. A ballot is EPOCH/NONCE, and a version EPOCH.OFFSET. Its commands are:
 //
 //	copy VOTER BALLOT VERSION WRITE…   sets a voter's copy
-//	wipe VOTER, damage VOTER           makes it blank
+//	wipe VOTER, damage VOTER           makes it blank: without a trace, or known to be lost
 //	relist VOTER                       makes it one from another list of voters
 //	term NAME BALLOT [VOTER]           begins a term, on that voter's node, and selects it
 //	as NAME                            selects an earlier term
@@ -63,7 +63,7 @@ func (s *script) do(l *enginetest.Line) {
 	case "wipe":
 		*s.copies[l.Node()] = Copy{}
 	case "damage":
-		*s.copies[l.Node()] = Copy{Version: Damaged}
+		*s.copies[l.Node()] = Copy{Version: Lost}
 	case "term":
 		s.term = l.Word()
 		s.holders[s.term] = NewHolder(readBallot(l), enginetest.ID(l.Word()), s.voters)
@@ -139,6 +139,9 @@ func (s *script) show(fx Effects) {
 	case fx.HasChanged:
 		s.print("confirmed %d", h.confirmed)
 	}
+	if fx.IsLost {
+		s.print("log that the record is lost")
+	}
 	for _, trouble := range fx.Troubles {
 		s.print("log %s: %q", enginetest.Name(trouble.Voter), trouble.Text)
 	}
@@ -147,6 +150,9 @@ func (s *script) show(fx Effects) {
 		text := ""
 		if c := ask.Change; ask.Verb == Put {
 			text = fmt.Sprintf(" from %s to %s%s", versionText(c.From), versionText(c.To), writesText(c.Lines))
+		}
+		if ask.Verb == Put && ask.Change.Voters == h.newList() {
+			text += ", as a new record"
 		}
 		s.print("%s %s%s", ask.Verb, enginetest.Name(ask.Voter), text)
 	}

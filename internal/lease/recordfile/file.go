@@ -50,18 +50,22 @@ type File struct {
 	delay   time.Duration
 }
 
-// Open reads the file at path. The copy is blank if that is missing or damaged.
-func Open(path string, log *slog.Logger) (_ *File, err error) {
+// Open reads the file at path. The copy is blank if that is missing or damaged. isExpected means that the lease is known
+// to have a record, so that a missing copy counts as lost, and not as new.
+func Open(path string, isExpected bool, log *slog.Logger) (_ *File, err error) {
 	f := &File{path: path, log: log}
 	f.Room = f.roomOnDisk
 	var last tail
 	f.copy, last, err = read(path)
 	switch {
+	case disk.MayCreate(path, err) && isExpected:
+		log.Warn("the voter's copy of the record is missing, and does not count until a holder has refilled it", "record", path)
+		f.copy = &record.Copy{Version: record.Lost}
 	case disk.MayCreate(path, err):
 		f.copy = new(record.Copy)
 	case errors.Is(err, disk.ErrDamaged):
 		log.Warn("the voter's copy of the record is damaged, and does not count until a holder has refilled it", "record", path)
-		f.copy = &record.Copy{Version: record.Damaged}
+		f.copy = &record.Copy{Version: record.Lost}
 		f.isDamaged = true
 	case err != nil:
 		return nil, err

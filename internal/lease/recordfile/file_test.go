@@ -37,7 +37,7 @@ func newVoter(t *testing.T) *voter {
 
 func (v *voter) restart() {
 	check.NoError(v.t, v.Close())
-	v.File = check.Must(Open(v.path, slog.New(slog.NewTextHandler(&v.logged, nil))))
+	v.File = check.Must(Open(v.path, false, slog.New(slog.NewTextHandler(&v.logged, nil))))
 }
 
 func (v *voter) set(key, value string) error {
@@ -60,7 +60,7 @@ func (v *voter) wantStored() {
 
 func TestNoFileIsCreatedWithoutARequest(t *testing.T) {
 	dir := t.TempDir()
-	check.NoError(t, check.Must(Open(filepath.Join(dir, "r"), slog.Default())).Close())
+	check.NoError(t, check.Must(Open(filepath.Join(dir, "r"), false, slog.Default())).Close())
 	check.Equal(t, "the entries", len(check.Must(os.ReadDir(dir))), 0)
 }
 
@@ -132,7 +132,7 @@ func TestADamagedFileNeverPassesForAnOlderCopy(t *testing.T) {
 			check.NoError(t, os.WriteFile(v.path, damaged, 0o600))
 			for range 2 { // It stays known as damaged until a holder fills it.
 				v.restart()
-				check.Equal(t, "the version", check.Must(v.Serve(record.Open, record.Change{Ballot: ballot})).To, record.Damaged)
+				check.Equal(t, "the version", check.Must(v.Serve(record.Open, record.Change{Ballot: ballot})).To, record.Lost)
 			}
 			check.Equal(t, "the warning", strings.Contains(v.logged.String(), "damaged"), true)
 			check.Equal(t, "the damaged file is kept", bytes.Equal(check.Must(os.ReadFile(v.path+disk.AsideSuffix)), damaged), true)
@@ -168,7 +168,7 @@ func TestARestartedVoterNeedsNoRoomForTheNextWrites(t *testing.T) {
 func TestANewerFileIsLeftAlone(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "r")
 	check.NoError(t, os.WriteFile(path, []byte("zyre record 2\n"), 0o600))
-	_, err := Open(path, slog.Default())
+	_, err := Open(path, false, slog.Default())
 	check.Equal(t, fmt.Sprint(err), errors.Is(err, disk.ErrNewer), true)
 }
 

@@ -23,8 +23,10 @@ import (
 // and which of the other two the mirror has created.
 func TestStoredMirrorKnowsItsDirectories(t *testing.T) {
 	t.Parallel()
-	eachSampleWith(t, "media/source/.filemq/mounts", func(s *sample) {
+	eachSampleWith(t, "media", func(s *sample) {
 		s.unpack("media")
+		s.moveMarks("media/copy/.filemq/receipts", s.path("media/source"))
+		s.moveMarks("media/copy/.filemq/directories", s.path("media/source"))
 		s.check(os.RemoveAll(s.path("media/source/created")))
 		s.check(os.RemoveAll(s.path("media/source/own")))
 		s.run("", "track", s.path("media/source"), s.path("media/copy"), "--for", "1ms")
@@ -65,6 +67,7 @@ func TestStoredMirrorOwnsItsLinksAndHiddenFiles(t *testing.T) {
 	t.Parallel()
 	eachSampleWith(t, "tree/copy", func(s *sample) {
 		s.changeTree()
+		s.moveMarks("tree/copy/.filemq/receipts", s.path("tree/app"))
 		s.check(os.Remove(s.path("tree/app/kept")))
 		s.run("", "track", s.path("tree/app"), s.path("tree/copy"), "--archive", "--once")
 		check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("tree/copy")), ".env=second moved->.env plain=first\n")
@@ -86,29 +89,54 @@ func TestStoredInboxUpdatesItsLinksAndHiddenFiles(t *testing.T) {
 // markTag returns how a mark refers to a path. It does not call tree.Tag, so that a change of that is noticed.
 func markTag(path string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(path))) }
 
-// unpackMirror unpacks a source with its copies. The marks in the receipts end with the mount point of
-// that source, so it replaces the release's with the test's.
+// unpackMirror unpacks a source with its copies.
 func (s *sample) unpackMirror(dir, receipts string) (source string) {
 	s.unpack(filepath.Dir(dir))
 	wantLastRecord[fileguard.Receipt](s, receipts)
 	source = check.Must(filepath.EvalSymlinks(s.path(dir)))
+	s.moveMarks(receipts, source)
+	return source
+}
+
+// markedDisk matches the end of a mark in a receipt, which refers to the mount point of the source.
+var markedDisk = regexp.MustCompile(`"mirror":"\w+(\w{12}")`)
+
+// moveMarks replaces the mount point of the first mark, wherever it occurs, with that of the test's source. Otherwise,
+// the source would seem to have lost its disk.
+func (s *sample) moveMarks(receipts, source string) {
+	if s.release.index(receipts) < 0 { // The earliest releases wrote none.
+		return
+	}
+	first := markedDisk.FindStringSubmatch(s.read(receipts))
+	if first == nil { // Up to 0.10.0, only a mirror marked its copies.
+		return
+	}
 	mounts := string(check.Must(os.ReadFile("/proc/self/mounts")))
-	point := source
+	point := check.Must(filepath.EvalSymlinks(source))
 	for point != "/" && !strings.Contains(mounts, " "+strings.ReplaceAll(point, " ", `\040`)+" ") {
 		point = filepath.Dir(point)
 	}
-	mark := fmt.Sprint(s.objects(s.read(receipts), "")[0]["mirror"])
-	s.replace(receipts, mark, mark[:len(mark)/2]+markTag(point))
-	return source
+	s.replace(receipts, first[1], markTag(point)+`"`)
 }
 
 // recordedSource matches how 0.10.0 recorded the source of a mirror: by its path as it was given, and without links.
 var recordedSource = regexp.MustCompile(`"directory":"\w+ \w+"`)
 
+// feederSource matches the source of a mirror in .filemq/mirrors, where later releases record it.
+var feederSource = regexp.MustCompile(`"source":"\w+"`)
+
 // moveRecordedSource makes an inbox expect its mirror from the test's path, if its release has recorded one.
 func (s *sample) moveRecordedSource(inbox, source string) {
 	records, tag := inbox+"/.publications-1", transfer.PathTag(source)
 	s.write(records, recordedSource.ReplaceAllString(s.read(records), `"directory":"`+tag+" "+tag+`"`))
+	s.moveFeederSource(inbox, source)
+}
+
+// moveFeederSource is like moveRecordedSource, but also works for a copy of track.
+func (s *sample) moveFeederSource(dir, source string) {
+	if feeders := dir + "/.filemq/mirrors"; s.release.index(feeders) >= 0 {
+		s.write(feeders, feederSource.ReplaceAllString(s.read(feeders), `"source":"`+transfer.PathTag(source)+`"`))
+	}
 }
 
 // wantNothingSent checks the output of a command that should only have compared or deleted.
@@ -132,6 +160,7 @@ func TestStoredCopyOfTrackNeedsNoContent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			eachSample(t, func(s *sample) {
 				s.unpack("photos", "mirror")
+				s.moveMarks("mirror/.filemq/receipts", s.path("photos"))
 				s.write("mirror/own", "mine")
 				s.check(os.Remove(s.path("photos/edited"))) // No run of this release has seen it.
 				s.wantNothingSent(s.run("", "track", s.path("photos"), s.path("mirror"), flag, "--once"))
@@ -171,6 +200,7 @@ func TestStoredMarksLetTrackDelete(t *testing.T) {
 			s.Errorf("a source at another path is not refused:\n%s", stderr)
 		}
 		s.replace(receipts, markTag(s.home()+"/mirrors/site"), markTag(source))
+		s.moveFeederSource("mirrors/copy", source)
 		s.wantNothingSent(s.run("", track...))
 		check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("mirrors/copy")), "kept=kept\n")
 		s.wantNothingAside("mirrors/copy")
@@ -190,6 +220,24 @@ func TestStoredMarksLetPublishDelete(t *testing.T) {
 		s.wantNothingSent(s.run("", s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")...))
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("mirrors/inbox/site")), "kept=kept\n")
 		s.wantNothingAside("mirrors/inbox")
+	})
+}
+
+// The sender and the marks of the copies fit, so only the record of the mirror shows that the source is another one.
+func TestStoredInboxKnowsTheSourceOfItsMirror(t *testing.T) {
+	t.Parallel()
+	const feeders = "mirrors/inbox/.filemq/mirrors"
+	eachSampleWith(t, feeders, func(s *sample) {
+		source := s.unpackMirror("mirrors/site", "mirrors/inbox/.senders")
+		s.check(os.Remove(source + "/deleted"))
+		s.unpack("secret")
+		secret := "--secret-file=" + s.path("secret")
+		s.start(nil, "receive", s.path("mirrors/inbox"), "--archive", "--name", "nas", secret)
+		publish := s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")
+		if _, _, stderr := clitest.Execute(s.T, "", publish...); !strings.Contains(stderr, "--force") {
+			s.Errorf("a source at another path is not refused:\n%s", stderr)
+		}
+		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("mirrors/inbox/site")), "deleted=deleted\n kept=kept\n")
 	})
 }
 

@@ -22,12 +22,19 @@ func loadSample(path string) *Digests {
 // The samples are from the archives of the releases in cmd/zyre/testdata/stored. Never rewrite them. No copy of a file
 // has the original's inode and change time, so the test supplies those from the archive's output/mirror-stat.
 func TestTheDigestsOfRelease10AreUsed(t *testing.T) {
-	const (
-		modified = 1799419730_879374874
-		changed  = 1799423330_876236852
-	)
-	d := loadSample("testdata/digests-4715233")
 	inodes := map[string]uint64{"kept": 9979604, "deleted": 9979761}
+	wantDigests(t, "testdata/digests-4715233", 1799419730_879374874, 1799423330_876236852, inodes)
+}
+
+func TestTheDigestsOfRelease11AreUsed(t *testing.T) {
+	inodes := map[string]uint64{"kept": 10135296, "deleted": 10135297}
+	wantDigests(t, "testdata/digests-0962ed4", 1799577892_836827383, 1799581492_833434772, inodes)
+}
+
+// wantDigests checks that a sample knows the files with these inodes. The times are in nanoseconds since 1970.
+func wantDigests(t *testing.T, sample string, modified, changed int64, inodes map[string]uint64) {
+	t.Helper()
+	d := loadSample(sample)
 	check.Equal(t, "the records", len(d.Names()), len(inodes))
 	for name, inode := range inodes {
 		content := []byte(name + "\n")

@@ -2,6 +2,7 @@
 # Has a released program write every format of docs/reference/stored-data.md except the PostgreSQL log,
 # and packs the files. The directory "output" in the archive has what the commands printed.
 # Needs root on Linux, iproute2, nftables, curl, loop devices and mkfs.ext4. All traffic stays in a new network namespace.
+# PROGRAM-peer and PROGRAM-install-firmware must be next to the program: see "Releases" in interop/README.md.
 #   cmd/zyre/testdata/stored/write.sh PROGRAM ARCHIVE
 set -euo pipefail
 if [[ -z ${IS_ISOLATED:-} ]]; then
@@ -149,6 +150,35 @@ write_lease() {
 	done
 	stop voter-a voter-b voter-c
 }
+
+# Two terms increment the key "count" of a record. No command updates one, so the holder is the test peer.
+write_record() {
+	local name port=41010 ids=() peers=()
+	mkdir record
+	for name in a b c; do
+		start "record-voter-$name" lease vote job --file "record/$name.lease" --listen $((++port))
+		ids+=("$(cat "record/$name.lease.id")")
+		peers+=("tcp://127.0.0.1:$port")
+	done
+	for _ in 1 2; do
+		(IFS=, && "$program-peer" -role holder -voters "${ids[*]}" -peer "${peers[*]}") >output/record-holder
+	done
+	stop record-voter-{a,b,c}
+	for name in a b c; do
+		run "record-$name" lease show job --record --file "record/$name.lease"
+	done
+}
+
+# A board in slot A has flashed the firmware, and is about to reboot.
+write_firmware() (
+	mkdir board
+	cd board
+	sed 's|/etc/default/install-firmware|./functions|g' "$program-install-firmware" >script
+	printf '%s\n' 'slot() { echo A; }' 'is_running() { false; }' 'flash() { true; }' 'commit() { true; }' 'restart() { exit; }' >functions
+	echo firmware >fw.bin
+	ZYRE_ATTEMPT=1 ZYRE_FILE=fw.bin ZYRE_FILE_SHA256=$(sha256sum <fw.bin | cut -d' ' -f1) sh script
+	rm script functions
+)
 
 # The device installs v1, and fails to install v2.
 write_rollout() {
@@ -449,8 +479,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log spool page map letters lease rollout batches fleet meter track mounts tree mirrors adoption \
-	trail filemq farm chat archive login settings passphrases keyring_chat testers repeat; do
+for part in keys roster log spool page map letters lease record firmware rollout batches fleet meter track mounts tree mirrors \
+	adoption trail filemq farm chat archive login settings passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

@@ -39,7 +39,7 @@ step_powercut() {
 }
 
 # firmware: runs packaging/scripts/install-firmware with bad firmware and power cuts, on a model of a board, and with
-# RAUC on six devices. A fleet that follows the last release's guide upgrades itself to that script, and back.
+# RAUC on six devices. A fleet that follows the last release's guide upgrades itself, and goes back.
 step_firmware() {
 	need_linux || return 0
 	ZYRE_TEST_LONG=1 run_tests ./docs -run InstallFirmware -power-cuts
@@ -53,7 +53,7 @@ step_firmware() {
 	docs/testdata/firmware.sh "$scratch/zyre"
 	build_release || return 0
 	local release=$scratch/releases/${released:0:7}
-	docs/testdata/firmware.sh "$scratch/zyre" "$release" "$release-devices.md"
+	docs/testdata/firmware.sh "$scratch/zyre" "$release" "$release-devices.md" "$release-install-firmware"
 }
 
 # kills: kills programs that transfer files at random points. They run in a separate network namespace, so

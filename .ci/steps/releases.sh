@@ -42,8 +42,8 @@ test_on_hosts() {
 	"${go_test[@]}" -v ./cmd/internal/suite/releases -programs "$scratch/releases" "$@"
 }
 
-# build_release puts the last release's program, its guide to fleets, and the test peer built with its packages in
-# $scratch/releases. It returns failure only if the source is unavailable.
+# build_release puts the last release's program, its guide to fleets, its install-firmware, and the test peer built with
+# its packages in $scratch/releases. It returns failure only if the source is unavailable.
 build_release() {
 	local -x GOGC=$tool_gogc
 	local tree=$CI_CACHE/$released program=$scratch/releases/${released:0:7}
@@ -52,6 +52,7 @@ build_release() {
 	"${build[@]}" -o "$program" ./cmd/zyre || die "cannot build the release"
 	"${build[@]}" -o "$program-peer" "$PWD"/cmd/internal/suite/releases/testdata/peer/*.go || die "cannot build the release's peer"
 	cp "$tree/docs/guide/devices.md" "$program-devices.md" || die "cannot copy the release's guide"
+	cp "$tree/packaging/scripts/install-firmware" "$program-install-firmware" || die "cannot copy the release's script"
 }
 
 # extract_release COMMIT puts the source of a release in $CI_CACHE/COMMIT. If the clone lacks the commit and

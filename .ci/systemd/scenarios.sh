@@ -114,8 +114,6 @@ check_forwarders() {
 # down during the upgrade, so that the forwarders are in the middle of a run.
 prepare_upgrade() {
 	dpkg -i /ci/old.deb
-	mkdir -p /etc/systemd/system-preset
-	echo 'disable zyre-*' >/etc/systemd/system-preset/00-test.preset # 0.10.0 has no preset
 }
 
 check_upgrade() {
@@ -127,7 +125,7 @@ check_upgrade() {
 	systemctl enable --now "${units[@]}"
 	eventually has_stored entry 3
 	eventually has_stored pump 3
-	# With systemd 257, the unit of 0.10.0 cannot start for the other file.
+	eventually has_stored app 3
 	eventually equals 0 property MainPID "$(forwarder_of /var/log/my-app.log)"
 	eventually equals 0 property MainPID "$(forwarder_of /var/log/pump.log)"
 

@@ -2,8 +2,8 @@
 # Runs packaging/scripts/install-firmware with RAUC on devices that follow docs/guide/devices.md. Their slots are files,
 # their tools are BusyBox's, and their bootloader counts boots as U-Boot does. It needs root on Linux, loop devices,
 # iproute2, BusyBox, OpenSSL, D-Bus, RAUC and squashfs-tools.
-#   docs/testdata/firmware.sh PROGRAM                  six devices get good and bad firmware, and lose power
-#   docs/testdata/firmware.sh PROGRAM RELEASE GUIDE    a fleet with that program and guide upgrades itself, and back
+#   docs/testdata/firmware.sh PROGRAM                         six devices get good and bad firmware, and lose power
+#   docs/testdata/firmware.sh PROGRAM RELEASE GUIDE SCRIPT    a fleet with that program, guide and script upgrades itself, and back
 # shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
 set -euo pipefail
 if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it has started.
@@ -11,13 +11,14 @@ if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it
 fi
 here=$(dirname "$0") timeout=240
 declare -A guides=([current]=$(<"$here/../guide/devices.md") [release]=$(<"${3:-/dev/null}"))
-exec 3<"$1" 4<"${2:-/dev/null}" 5<"$here/../../packaging/scripts/install-firmware"
+exec 3<"$1" 4<"${2:-/dev/null}" 5<"$here/../../packaging/scripts/install-firmware" 6<"${4:-/dev/null}"
 # shellcheck source=docs/testdata/hosts.sh
 . "$here/hosts.sh"
 cat <&3 >current
 cat <&4 >release
-sed "1s|.*|#!$lab/busybox/sh|" <&5 >install-firmware
-exec 3<&- 4<&- 5<&-
+sed "1s|.*|#!$lab/busybox/sh|" <&5 >current.script
+sed "1s|.*|#!$lab/busybox/sh|" <&6 >release.script
+exec 3<&- 4<&- 5<&- 6<&-
 chmod +x current release
 
 mkdir busybox steps
@@ -89,20 +90,9 @@ mkdir /run/dbus
 dbus-daemon --config-file /etc/bus.conf --fork
 rauc service --mount /run --override-boot-slot "$slot" &
 until rauc status &>/dev/null; do sleep 0.1; done
-[ -e /usr/local/bin/install-firmware ] || rauc status mark-good # as rauc-mark-good.service does
 PATH=$lab/steps:$lab/busybox:$PATH systemctl start $(cat /etc/enabled)
 read -r event </run/power
 [ "$event" = cut ] || systemctl halt
-END
-
-# The board's tools for the release's own script.
-cat >bin/flash <<'END'
-#!/bin/sh -e
-rauc install "$1"
-END
-cat >bin/running-firmware-is <<'END'
-#!/bin/sh
-sha256sum "${0%/bin/*}/$(cat /etc/firmware-version).raucb" | grep -q "^$1"
 END
 chmod +x bin/* steps/*
 
@@ -134,12 +124,13 @@ cat >bus.conf <<'END'
 </busconfig>
 END
 
-# build makes the image and the bundle of a version, with the program and the guide "current" or "release".
+# build makes the image and the bundle of a version, with the program, the guide and the script of "current" or "release".
 build() {
 	local guide=${guides[$2]}
 	rm -rf factory/{bin/*,lib/*,etc/enabled,etc/default/*,etc/systemd/system/*}
 	sed -i /^zyre:/d factory/etc/{passwd,group}
-	cp code install-firmware factory/home
+	cp code factory/home
+	cp "$2.script" factory/home/install-firmware
 	touch factory/home/zyre-device
 	save factory "in the image"
 	follow factory "# in the image, as root"
@@ -204,7 +195,7 @@ expect_running() {
 		[ "$(<"$name/etc/firmware-version")" = "$1" ] || fail "$name does not run $1"
 		[ "$(<"$board/$(<"$board/booted")")" = 3 ] || fail "$name has not committed $1"
 		cmp -s "$board/booted" "$board/primary" || [ "$(<"$board/$(<"$board/primary")")" = 0 ] || fail "$name would leave $1"
-		! grep -qs '^[^ ]* [^ ]* .' "$name/lib/zyre/install-firmware.state" || [ ! -e "$name/bin/install-firmware" ] || fail "$name is still installing"
+		! grep -qs '^[^ ]* [^ ]* .' "$name/lib/zyre/install-firmware.state" || fail "$name is still installing"
 	done
 	grep -H 'power cut' ./*/opt/board/history || true
 }
@@ -264,7 +255,7 @@ upgrade() {
 	build 1.1 release
 	for version in 2-offline 2.{0,1,2}; do build "$version" current; done
 	good 1.1
-	bad 1.1 "exit code 1" 2-offline
+	bad 1.1 "reached no publisher" 2-offline
 	good 2.0
 	good 2.1
 	good 1.1

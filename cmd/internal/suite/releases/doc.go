@@ -8,6 +8,7 @@
 //
 // No command offers streams, so TestPathsBetweenReleases runs testdata/peer, built with the packages
 // of each version. It checks topics, streams and ciphers on direct, reverse and relayed connections.
+// It is also the holder in TestRecordsBetweenReleases, because no command updates the record of a lease.
 //
 // TestRosterOnEightHosts runs zyre in network namespaces, with the rules from docs/guide/roster.md.
 // A sensor attempts forbidden actions, using both the current version and a released node that

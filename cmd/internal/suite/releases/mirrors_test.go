@@ -29,23 +29,38 @@ func (m *mesh) mirror(program, dir string, flags ...string) *hosttest.Process {
 	return m.start(program, append([]string{"publish", dir, "--mirror", "--expect=nas", wait}, flags...)...)
 }
 
-// TestAMirrorNeedsThisReleaseAtBothEnds has a receiver that runs a, and a publisher that runs b.
-func TestAMirrorNeedsThisReleaseAtBothEnds(t *testing.T) {
+// TestMirrorsBetweenReleases has a receiver that runs a, and a publisher that runs b.
+func TestMirrorsBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		source := filepath.Join(m.dir, "app")
+		hosttest.WriteFiles(m.T, source, ".env", "deleted", "old/renamed")
+		hosttest.Symlink(m.T, ".env", filepath.Join(source, "link"))
+		m.startInbox(a)
+		m.mirror(b, "app").Finish(fields{"type": "CONFIRMED", "device": "nas"})
+		m.expectTree("inbox/app", hosttest.Tree(m.T, source))
+		m.mirror(b, "app", "--check").Finish()
+
+		check.NoError(m.T, os.Remove(filepath.Join(source, "deleted")))
+		check.NoError(m.T, os.Rename(filepath.Join(source, "old"), filepath.Join(source, "new")))
+		if err := m.mirror(b, "app", "--check").Wait(); err == nil {
+			m.Error("--check finds no difference")
+		}
+		m.mirror(b, "app").Finish(fields{"type": "DONE", "sent": 0, "deleted_files": 1})
+		m.expectTree("inbox/app", hosttest.Tree(m.T, source))
+	})
+}
+
+// TestStandingMirrorsBetweenReleases has a receiver that runs a, and a publisher that runs b.
+func TestStandingMirrorsBetweenReleases(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b string) {
 		hosttest.WriteFiles(m.T, filepath.Join(m.dir, "app"), "deleted", "kept")
-		m.startInbox(a)
-		m.mirror(a, "app").Finish()
+		receiver := m.startInbox(a)
+		m.mirror(b, "app", "--stay").Expect(fields{"type": "CONFIRMED", "device": "nas"})
+		m.write("app/added", []byte("new"))
+		m.awaitText("inbox/app/added", "new")
 		check.NoError(m.T, os.Remove(filepath.Join(m.dir, "app/deleted")))
-		for _, flag := range []string{"--check=false", "--check"} {
-			args := append([]string{"publish", "app", "--mirror", "--expect=nas", "--port=-1", wait, flag}, m.flags...)
-			printed, err := m.command(b, args...).CombinedOutput()
-			hasAdvice := strings.Contains(string(printed), "after 0.10.0") || strings.Contains(string(printed), "upgrade")
-			asksNothing := b != current && flag == "--check" // That release gives up before the receiver can answer.
-			if err == nil || (!hasAdvice && !asksNothing) {
-				m.Errorf("%s: got %v, want a failure that says what to upgrade:\n%s", flag, err, printed)
-			}
-		}
-		m.expectTree("inbox/app", "deleted=deleted kept=kept")
+		receiver.Expect(fields{"type": "RETRACTED"})
+		m.expectTree("inbox/app", "added=new kept=kept")
 	})
 }
 

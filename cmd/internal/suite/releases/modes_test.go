@@ -32,6 +32,20 @@ func TestFileModesBetweenReleases(t *testing.T) {
 	})
 }
 
+// TestConfirmedModesBetweenReleases has a receiver that runs a, and a publisher that runs b. The receiver already has
+// the content, so only the query makes its confirmation cover the mode.
+func TestConfirmedModesBetweenReleases(t *testing.T) {
+	bothWays(t, func(m *mesh, a, b string) {
+		m.write("run", []byte("program"))
+		m.join(a, "receive", "inbox", "--preserve", "--name=nas")
+		for _, mode := range []fs.FileMode{0o600, 0o700, 0o600} {
+			check.NoError(m.T, os.Chmod(filepath.Join(m.dir, "run"), mode))
+			m.start(b, "publish", "run", "--expect=nas", wait).Finish(fields{"type": "CONFIRMED", "device": "nas"})
+			check.Equal(m.T, "the mode", check.Must(os.Stat(filepath.Join(m.dir, "inbox/run"))).Mode(), mode)
+		}
+	})
+}
+
 // TestWholeTreesBetweenReleases has a receiver that runs a, and a publisher that runs b.
 func TestWholeTreesBetweenReleases(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b string) {

@@ -42,6 +42,23 @@ func TestMessagesBetweenReleases(t *testing.T) {
 	})
 }
 
+// TestPassphrasesBetweenReleases has two nodes whose files contain the same words in different bytes.
+func TestPassphrasesBetweenReleases(t *testing.T) {
+	const words = "gravel tulip orbit maple shiver"
+	for name, other := range map[string]string{"normal form": words, "extra blanks": " " + words} {
+		t.Run(name, func(t *testing.T) {
+			bothWays(t, func(m *mesh, a, b string) {
+				m.encrypt()
+				m.write("secret", []byte("\ufeff"+words))
+				ann := m.join(a, "listen", "--name=ann")
+				m.write("secret", []byte(other))
+				m.start(b, "whisper", "ann", "hello", wait).Finish()
+				ann.Expect(fields{"type": "WHISPER", "frames": []string{"hello"}})
+			})
+		})
+	}
+}
+
 func TestGossipBetweenReleases(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b string) {
 		hub := fmt.Sprint("tcp://127.0.0.1:", hosttest.FreePort(m))
@@ -215,22 +232,30 @@ func sendFiles(m *mesh, a, b string) {
 	}
 }
 
-// The release cuts files into other chunks, so a changed file arrives whole, and only once.
-func TestChangedFilesBetweenReleases(t *testing.T) {
-	bothWays(t, func(m *mesh, a, b string) {
-		receiver := m.join(b, "receive", "inbox", "--name=nas")
-		for name, size := range map[string]int{"small": 200_000, "large": 5 << 20} {
-			data := make([]byte, size)
-			rand.Read(data)
-			for range 2 {
-				data[size/2]++
-				m.write(name, data)
-				m.start(a, "publish", name, "--expect=nas", wait).Finish(fields{"type": "DONE", "sent_bytes": float64(size)})
-				receiver.Expect(fields{"type": "DELIVERED"})
-				m.expectFile("inbox/"+name, string(data))
-			}
-		}
-	})
+// TestDeltaUpdatesBetweenReleases has a publisher that runs a, and a receiver that runs b.
+func TestDeltaUpdatesBetweenReleases(t *testing.T) {
+	for _, flag := range []string{"--archive", "--mirror"} {
+		t.Run(flag, func(t *testing.T) {
+			bothWays(t, func(m *mesh, a, b string) {
+				m.startInbox(b)
+				check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "app"), 0o700))
+				publish := func(data []byte) (sent int) {
+					m.write("app/image", data)
+					p := m.start(a, "publish", "app", flag, "--expect=nas", wait)
+					sentBytes := p.Expect(fields{"type": "DONE"})["sent_bytes"].(float64)
+					p.Finish()
+					m.expectFile("inbox/app/image", string(data))
+					return int(sentBytes)
+				}
+				data := make([]byte, 5<<20)
+				rand.Read(data)
+				check.Equal(m.T, "the bytes of the first version", publish(data), len(data))
+				if sent := publish(slices.Insert(data, len(data)/2, 1)); sent > len(data)/10 {
+					m.Errorf("an inserted byte costs %d bytes", sent)
+				}
+			})
+		})
+	}
 }
 
 func TestLogBetweenReleases(t *testing.T) { bothWays(t, collectLog) }

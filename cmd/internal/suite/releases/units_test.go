@@ -13,16 +13,33 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// guideSuffix turns the path of the released program into that of its docs/guide/devices.md.
-const guideSuffix = "-devices.md"
+// These turn the path of the released program into those of its docs/guide/devices.md and its install command.
+const (
+	guideSuffix     = "-devices.md"
+	installerSuffix = "-install-firmware"
+)
 
-// boardTools stand in for the programs that the guide's install command calls. A firmware has its version in the
-// first line, and the path of its zyre in the second.
-var boardTools = map[string]string{
-	"sudo":                `exec "$@"`,
-	"flash":               `cp "$1" firmware && head -n 1 firmware >>flashed`,
-	"systemctl":           `touch reboot`,
-	"running-firmware-is": `sha256sum booted | grep -q "^$1"`,
+// board replaces the functions of install-firmware that call RAUC. A firmware has its version in the first line, and the
+// path of its zyre in the second. The file firmware is what the device boots next. The version names the slot.
+const board = `
+slot() { cat firmware-version; }
+is_running() { cmp -s "$1" booted; }
+flash() { cp "$1" firmware && head -n 1 firmware >>flashed; }
+commit() { true; }
+fall_back() { echo fallback >>flashed; }
+restart() { touch reboot; }
+`
+
+// installer returns the install-firmware that comes with a program, with paths that are relative to the home of a host.
+func installer(t *testing.T, program string) []byte {
+	path := program + installerSuffix
+	if program == current {
+		path = "../../../../packaging/scripts/install-firmware"
+	}
+	text, err := os.ReadFile(path)
+	check.NoError(t, err)
+	relative := strings.NewReplacer("/etc/default/install-firmware", "./board", "/proc/sys/kernel/random/boot_id", "boot-id")
+	return []byte(relative.Replace(string(text)))
 }
 
 // A guide is the text of the release's guide to fleets.

@@ -3,6 +3,7 @@
 package releases
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"slices"
@@ -70,10 +71,7 @@ func newFleet(t *testing.T) *fleet {
 	for _, name := range []string{patched, plain} {
 		device := f.hosts[name]
 		device.write("firmware", firmware("1.0", released(t)))
-		check.NoError(t, os.WriteFile(device.path("bin/update"), []byte(f.guide.example(t, "# bin/update")), 0o700))
-		for tool, script := range boardTools {
-			check.NoError(t, os.WriteFile(device.path("bin/"+tool), []byte("#!/bin/sh\n"+script+"\n"), 0o700))
-		}
+		device.write("board", board)
 	}
 	return f
 }
@@ -130,7 +128,9 @@ func (f *fleet) boot(name string) {
 	version, program, _ := strings.Cut(strings.TrimSpace(image), "\n")
 	device.write("booted", image)
 	device.write("firmware-version", version)
+	device.write("boot-id", rand.Text())
 	device.install(program)
+	check.NoError(f.T, os.WriteFile(device.path("bin/install-firmware"), installer(f.T, program), 0o700))
 	f.receivers[name] = device.startUnit(f.guide, "zyre-receive")
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-var role = flag.String("role", "", `"server" or "caller" of a rolling restart, until the input ends`)
+var role = flag.String("role", "", `"server" or "caller" of a rolling restart, until the input ends, or "holder" of a lease`)
 
 var endpoints = []string{"orders.place", "orders.pay", "orders.cancel", "stock"}
 

@@ -1,5 +1,6 @@
 // Command peer is a node that echoes topic messages and streams. For each name on its standard input,
-// it checks the echoes of that peer, and prints how the two are connected. With -role, it serves or makes calls instead.
+// it checks the echoes of that peer, and prints how the two are connected. With -role, it serves or makes calls,
+// or updates the record of a lease, instead.
 //
 // It is built with the packages of the last release too, so it may use only their API.
 package main
@@ -56,6 +57,9 @@ func main() {
 		serve(node)
 	case "caller":
 		call(node, out)
+	case "holder":
+		count(ctx, node, out)
+		return
 	}
 	for names := bufio.NewScanner(os.Stdin); names.Scan(); {
 		peer := must(node.WaitPeer(ctx, names.Text()))

@@ -5,6 +5,8 @@ package docs
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -14,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -54,7 +57,7 @@ func zyre(t *testing.T, dir string, args ...string) {
 }
 
 // TestReadmeProgramRuns starts the program of the README twice, as the page says. Each copy must
-// print messages of both, which shows that the program both sends and receives. Other nodes may be on the
+// print a shout and a whisper, which shows that the program both sends and receives. Other nodes may be on the
 // standard port, so the test waits for the text of this program.
 func TestReadmeProgramRuns(t *testing.T) {
 	t.Parallel()
@@ -75,18 +78,48 @@ func TestReadmeProgramRuns(t *testing.T) {
 		t.Cleanup(func() { _ = cmd.Wait() }) // cancel has killed it
 		outputs = append(outputs, out)
 	}
-	greeting := regexp.MustCompile(`^greetings/en from (\w+): "hello, mesh"$`)
+	greeting := regexp.MustCompile(`^(SHOUT) .*hello|^(WHISPER) .*welcome`)
 	for i, out := range outputs {
-		senders := map[string]bool{}
-		for lines := bufio.NewScanner(out); len(senders) < 2 && lines.Scan(); {
+		kinds := map[string]bool{}
+		for lines := bufio.NewScanner(out); len(kinds) < 2 && lines.Scan(); {
 			if m := greeting.FindStringSubmatch(lines.Text()); m != nil {
-				senders[m[1]] = true
+				kinds[m[1]+m[2]] = true
 			}
 		}
-		if len(senders) < 2 {
-			t.Errorf("copy %d of the program printed the messages of %v, want those of both", i+1, senders)
+		if len(kinds) < 2 {
+			t.Errorf("copy %d of the program printed %v, want a shout and a whisper", i+1, kinds)
 		}
 	}
+}
+
+// TestChatProgramRuns sends a public and a private line with the program of the guide to messages.
+func TestChatProgramRuns(t *testing.T) {
+	t.Parallel()
+	built := program(t, "docs/guide/messages.md")
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	suffix := rand.Text() // Other nodes may be on the standard port.
+	start := func(name string) (io.Writer, *bufio.Scanner) {
+		cmd := exec.CommandContext(ctx, built.Path, name+suffix)
+		in, out := check.Must(cmd.StdinPipe()), check.Must(cmd.StdoutPipe())
+		check.NoError(t, cmd.Start())
+		t.Cleanup(func() { _ = cmd.Wait() }) // cancel has killed it
+		return in, bufio.NewScanner(out)
+	}
+	await := func(lines *bufio.Scanner, want string) {
+		for lines.Scan() {
+			if lines.Text() == want {
+				return
+			}
+		}
+		t.Fatalf("the program has not printed %s", want)
+	}
+	toAnn, fromAnn := start("ann")
+	_, fromBob := start("bob")
+	await(fromAnn, `ENTER "bob`+suffix+`"`)
+	fmt.Fprintf(toAnn, "hello, all\n@bob%s hello, you\n", suffix)
+	await(fromBob, `SHOUT "ann`+suffix+`": ["hello, all"]`)
+	await(fromBob, `WHISPER "ann`+suffix+`": ["hello, you"]`)
 }
 
 // TestSecurityProgramRuns runs the program that decides which nodes may join.

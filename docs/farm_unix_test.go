@@ -66,3 +66,23 @@ func TestAFailedListingFailsEveryFarmRecipe(t *testing.T) {
 		}
 	}
 }
+
+// failingTests makes every program of a recipe succeed, except zyre.
+const failingTests = `
+go() { :; }
+python3() { : >jobs.txt; }
+node() { :; }
+lcov() { :; }
+zyre() { return 42; }
+`
+
+func TestFailedTestsFailEveryFarmRecipe(t *testing.T) {
+	t.Parallel()
+	for _, recipe := range farmRecipes(t) {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", failingTests+recipe)
+		cmd.Dir = t.TempDir()
+		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 42 {
+			t.Errorf("got %v and %q, want the exit code of zyre call:\n%s", err, out, recipe)
+		}
+	}
+}

@@ -96,13 +96,11 @@ func TestAnEmptyFlagOverridesItsVariable(t *testing.T) {
 	}
 }
 
-// The commands get an interface that does not exist, so nothing is sent even if one of them starts.
-func TestAnEmptyFlagDoesNotLetStrangersIn(t *testing.T) {
-	t.Chdir(t.TempDir())
-	t.Setenv("ZYRE_INTERFACE", "none0")
+// leastArguments returns the arguments with which each command gets as far as joining a mesh.
+func leastArguments(t *testing.T) map[string]string {
 	file := clitest.WriteFile(t, "file", "text")
 	plan := clitest.WriteFile(t, "plan.yaml", "duration: 1s\nnodes: [{name: a}]\n")
-	arguments := map[string]string{
+	return map[string]string{
 		"bench fan": "1 1 1", "bench files": "1 1", "bench flood": "1 1", "bench load": "1 1", "bench mesh": "2 1", "bench rtt": "1 1", "bench sink": "2", "bench storm": "1 1",
 		"bridge": "--site a --group G --nats nats://127.0.0.1:1", "call": "a b", "gossip show": "tcp://192.0.2.1:0", "gossip serve": "--bind tcp://192.0.2.1:1", "filemq server": "--bind tcp://192.0.2.1:1 --publish .:/",
 		"lease hold": "a --voter 00000000000000000000000000000001 -- true", "lease vote": "a", "log write": "a", "log collect": "--db log.db",
@@ -110,9 +108,16 @@ func TestAnEmptyFlagDoesNotLetStrangersIn(t *testing.T) {
 		"post": "a b", "pub": "a b", "publish": file, "receive": "in", "roster add": "a --out a", "roster init": "a", "roster invite": "a", "roster join": "a", "roster remove": "a", "roster roles": "a b",
 		"serve": "a -- true", "shout": "a b", "sub": "a", "whisper": "a b", "tester run": plan,
 	}
+}
+
+// The commands get an interface that does not exist, so nothing is sent even if one of them starts.
+func TestAnEmptyFlagDoesNotLetStrangersIn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("ZYRE_INTERFACE", "none0")
+	arguments := leastArguments(t)
 	eachValueFlag(newRoot(), func(command string, flag *pflag.Flag) {
-		// The chat shows that it is not encrypted. A FILEMQ client is encrypted if its endpoint has a key.
-		if resultOfEmpty(command, flag.Name) != admission || command == "chat" || command == "filemq client" {
+		// A FILEMQ client is encrypted if its endpoint has a key.
+		if resultOfEmpty(command, flag.Name) != admission || command == "filemq client" {
 			return
 		}
 		args := slices.Concat(strings.Fields(command), []string{"--" + flag.Name + "="}, strings.Fields(arguments[command]))

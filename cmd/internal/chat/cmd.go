@@ -123,7 +123,6 @@ func NewCommand() *cobra.Command {
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for the recipients of piped input")
 	s.limitFlags.Add(fs)
-	s.mesh.ShowsOpen = true
 	s.mesh.Add(cmd)
 	cli.AllowEmpty(cmd, "state", "inbox", "cluster", "known") // to override the last chat's
 	return cmd
@@ -135,6 +134,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 	if hasWebFlags && s.web.Address == "" {
 		return console.Usagef("--web-cert, --web-key and --web-host require --web ADDRESS")
 	}
+	s.mesh.SetShowsOpen(s.isWatched(cmd))
 	s.content.Quiet = -1
 	hooks.Of(&s.content).AcceptAttachments = true
 	s.limitFlags.Apply(&s.content)
@@ -147,6 +147,13 @@ func (s *settings) check(cmd *cobra.Command) error {
 func (s *settings) isPerson(cmd *cobra.Command) bool {
 	isTyping := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
 	return isTyping || s.open
+}
+
+// isWatched reports whether a person sees the chat's warnings, in a terminal or a window.
+func (s *settings) isWatched(cmd *cobra.Command) bool {
+	hasTerminal := questionOutput(cmd) != nil
+	opensWindow := s.open && !s.mesh.JSON && s.autostart == ""
+	return !s.background && (hasTerminal || opensWindow)
 }
 
 // talkOptions decides what the chat stores. A script stores nothing unless it passes --state.

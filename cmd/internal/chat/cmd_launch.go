@@ -117,7 +117,8 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 		return nil
 	}
 	cfg, err := s.mesh.Config(io.Discard)
-	if err != nil || cfg.Security != nil {
+	isOpen := err == nil && cfg.Security == nil
+	if !isOpen && !errors.Is(err, cli.ErrLostSecurity) { // The last chat's flags may restore what was lost.
 		return err
 	}
 	last, err := ReadLastRun(cli.DefaultChatState())

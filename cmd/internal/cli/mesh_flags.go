@@ -75,7 +75,6 @@ type MeshFlags struct {
 	Discard      bool              // the command receives no messages itself
 	Limits       zyre.Limits       // passed to the node's Config
 	Brief        bool              // sets BriefHeader
-	ShowsOpen    bool              // the command shows its user whether it is encrypted, so an empty flag may turn that off
 	flags        *pflag.FlagSet    // the flag set in which Add registered the flags
 	ID           zyre.ID           // if nonzero, the node's ID, unless --id-file overrides it
 }
@@ -140,7 +139,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	if err != nil {
 		return zyre.Config{}, err
 	}
-	cfg.Security, err = f.security.Security(f.mayBeOpen())
+	cfg.Security, err = f.security.Security(f.isOnHost())
 	if err != nil {
 		return zyre.Config{}, err
 	}

@@ -53,10 +53,12 @@ func (f *MeshFlags) RefuseOpenMesh(risk string) error {
 	return nil
 }
 
-// HasInsecureFlag reports whether --insecure is on the command line, and not because an empty flag needs it. It
-// ignores ZYRE_INSECURE.
+// HasInsecureFlag reports whether --insecure is on the command line, and not because an empty flag or a lost
+// variable needs it. It ignores ZYRE_INSECURE.
 func (f *MeshFlags) HasInsecureFlag() bool {
-	return f.security.insecure && f.flags.Changed("insecure") && refuseEmptyAdmission(f.flags) == nil
+	hasLostVariable := !f.isOnHost() && f.security.whyOpen() != "" && f.security.refuseLost() != nil
+	isExcuse := hasLostVariable || refuseEmptyAdmission(f.flags) != nil
+	return f.security.insecure && f.flags.Changed("insecure") && !isExcuse
 }
 
 // whyOpen returns why the flags admit any node, or "" if they do not. It reads none of their files, because a
@@ -107,7 +109,11 @@ func (f *MeshFlags) whyOffHost() string {
 	return ""
 }
 
-func (f *MeshFlags) mayBeOpen() bool { return f.ShowsOpen || f.whyOffHost() == "" }
+func (f *MeshFlags) isOnHost() bool { return f.whyOffHost() == "" }
+
+// SetShowsOpen declares whether a person sees that the command is not encrypted, so that an empty flag may turn
+// encryption off. Call it before Config.
+func (f *MeshFlags) SetShowsOpen(shows bool) { f.security.showsOpen = shows }
 
 // IsHubOnHost reports whether gossip with these interfaces and endpoints involves no other host.
 func IsHubOnHost(interfaces string, bind, connect []string) bool {

@@ -10,7 +10,7 @@ import (
 // Policy returns the members and rules that a node with these flags would start with, and in a
 // roster its own key. The policy is nil without a roster or keyring.
 func (f *MeshFlags) Policy() (_ *access.Policy, own curve.Key, _ error) {
-	s, err := f.security.Security(f.mayBeOpen())
+	s, err := f.security.Security(f.isOnHost())
 	if err != nil || s == nil {
 		return nil, own, err
 	}

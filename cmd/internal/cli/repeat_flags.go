@@ -41,6 +41,8 @@ func (f *MeshFlags) valuesInEffect(flag *pflag.Flag) []string {
 		return []string{selector}
 	case flag.Name == "roster" && roster != "":
 		return []string{roster}
+	case flag.Name == "insecure" && !f.isOnHost() && f.security.isOpenedByPerson():
+		return []string{"true"} // The person has accepted that, and may not be watching the next run.
 	case !isSet, roster != "" && slices.Contains(otherSecurity, flag.Name):
 		return nil
 	case flag.Name == "roster":

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"os"
-	"os/user"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -45,14 +44,17 @@ var privateMeshCommands = []string{"demo", "bench", "tester"}
 var DefaultRoster = func() string {
 	dir, err := os.UserConfigDir()
 	if err != nil { // A service that has no $HOME must not leave the secure mesh of its user.
-		me, err := user.Current()
-		if err != nil || me.HomeDir == "" {
+		home := homeDir()
+		if home == "" {
 			return ""
 		}
-		dir = configIn(me.HomeDir)
+		dir = configIn(home)
 	}
-	return filepath.Join(dir, "zyre", "roster")
+	return rosterIn(dir)
 }
+
+// rosterIn returns the default roster directory in a configuration directory.
+func rosterIn(config string) string { return filepath.Join(config, "zyre", "roster") }
 
 // configIn returns the default configuration directory of the user with the given home directory.
 func configIn(home string) string {

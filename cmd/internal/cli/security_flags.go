@@ -26,6 +26,7 @@ type SecurityFlags struct {
 	roster     string // path of the roster directory
 	usedRoster string
 	insecure   bool
+	showsOpen  bool // see MeshFlags.SetShowsOpen
 	cmd        *cobra.Command
 }
 
@@ -34,7 +35,8 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.cmd = cmd
 	f.addRoster(cmd)
-	fs.BoolVar(&f.insecure, "insecure", false, "run even if a stranger could run code or get secrets because the mesh is open; never turns encryption off")
+	fs.BoolVar(&f.insecure, "insecure", false, "run in an open mesh even if a stranger could run code or get secrets, or a variable "+
+		"has secured earlier runs; never turns encryption off")
 	BindVariables(cmd, "insecure")
 	if f.Use != RosterIfAny {
 		return
@@ -47,16 +49,28 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	BindVariables(cmd, "cert", "allow", "secret-file")
 }
 
-// Security returns nil if there is no roster, and no flag asks for security. Unless mayBeOpen, it returns an error if an
-// empty flag is why strangers could connect.
-func (f *SecurityFlags) Security(mayBeOpen bool) (*zyre.Security, error) {
+// Security returns nil if there is no roster, and no flag asks for security. Unless isOnHost, it returns an error if an
+// empty flag or a lost variable is why strangers could connect, and records which variables keep them out.
+func (f *SecurityFlags) Security(isOnHost bool) (*zyre.Security, error) {
 	if f.cmd == nil {
 		return nil, nil
 	}
-	choice, err := f.chooseRoster()
-	if err == nil && !mayBeOpen {
-		err = f.refuseEmpty()
+	if isOnHost {
+		return f.load()
 	}
+	if err := f.refuseAccident(); err != nil {
+		return nil, err
+	}
+	s, err := f.load()
+	if err == nil {
+		f.markSecured()
+	}
+	return s, err
+}
+
+// load reads the files that the flags select.
+func (f *SecurityFlags) load() (*zyre.Security, error) {
+	choice, err := f.chooseRoster()
 	if err != nil {
 		return nil, err
 	}
@@ -96,12 +110,22 @@ func (f *SecurityFlags) Security(mayBeOpen bool) (*zyre.Security, error) {
 	return s, nil
 }
 
-// refuseEmpty returns an error if a flag is empty, and strangers could connect, unless the user has asked for that.
-func (f *SecurityFlags) refuseEmpty() error {
-	if f.whyOpen() == "" || f.insecure || (f.allow == zyre.AllowAny && f.cmd.Flags().Changed("allow")) {
+// refuseAccident returns an error if strangers could connect, and an empty flag or a lost variable suggests that the
+// user does not intend that.
+func (f *SecurityFlags) refuseAccident() error {
+	allowsAny := f.allow == zyre.AllowAny && f.cmd.Flags().Changed("allow")
+	if f.whyOpen() == "" || f.insecure || allowsAny || f.isOpenedByPerson() {
 		return nil
 	}
-	return refuseEmptyAdmission(f.cmd.Flags())
+	if err := refuseEmptyAdmission(f.cmd.Flags()); err != nil {
+		return err
+	}
+	return f.refuseLost()
+}
+
+// isOpenedByPerson reports whether an empty flag has opened the mesh, and a person sees the warning about that.
+func (f *SecurityFlags) isOpenedByPerson() bool {
+	return f.showsOpen && f.whyOpen() != "" && refuseEmptyAdmission(f.cmd.Flags()) != nil
 }
 
 // readSecret reads the passphrase in a file: all bytes except the line ending. Package zyre

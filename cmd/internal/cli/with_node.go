@@ -26,7 +26,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 		return err
 	}
 	f.node = node
-	if f.staysOnHost || f.security.refuseEmpty() != nil { // Only loopback has excused that, so no relay may undo it.
+	if f.staysOnHost || f.security.refuseAccident() != nil { // Only loopback has excused that, so no relay may undo it.
 		node.StayOnHost()
 	}
 	if f.Delivery != nil {

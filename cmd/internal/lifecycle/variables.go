@@ -23,6 +23,9 @@ var FlagVariables = map[string]string{
 	"insecure":    "ZYRE_INSECURE",
 }
 
+// TesterHostsVariable contains the number of hosts, for the processes that zyre tester app runs.
+const TesterHostsVariable = "ZYRE_TESTER_HOSTS"
+
 // withoutVariables returns env without the variables that set flags.
 func withoutVariables(env []string) []string {
 	return slices.DeleteFunc(env, func(s string) bool {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // iface is the only interface of each host, besides loopback.
@@ -20,7 +22,7 @@ const (
 // The variables that identify a program's host.
 const (
 	hostVariable  = "ZYRE_TESTER_HOST"
-	hostsVariable = "ZYRE_TESTER_HOSTS"
+	hostsVariable = lifecycle.TesterHostsVariable
 )
 
 // cwdVariable contains the user's working directory.

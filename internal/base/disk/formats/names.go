@@ -59,6 +59,7 @@ const (
 	RolloutsDir    = "rollouts-1"    // next to the ledger, with the progress of each roll-out
 	RolloutLocks   = "rollout-locks" // next to the ledger, with a lock file for each roll-out with batches
 	PublisherKey   = "publish.key"   // in the configuration directory
+	SecuredDir     = "secured"       // in the default configuration directory; a hash of the cluster may follow
 	WriteLogSuffix = ".writes-1"
 	TokenSuffix    = "-page.token" // of a log's page
 	SpoolSuffix    = "-spool"      // of the records whose commit a collector is delaying

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // newMan returns the command "man", which writes manual pages for packages.
@@ -23,7 +23,7 @@ their date.`,
 		Example: "  zyre man /usr/local/share/man/man1",
 		Args:    cli.Paths(1, 1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := os.MkdirAll(args[0], 0o755); err != nil {
+			if err := disk.OS.MkdirAll(args[0], 0o755); err != nil {
 				return err
 			}
 			root := cmd.Root()

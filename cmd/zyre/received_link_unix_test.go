@@ -16,17 +16,24 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
+const linkRefusal = "a received link is not followed"
+
+// receiveLink puts a link into an inbox, as if a peer had sent it.
+func receiveLink(t *testing.T, inbox, name, target string) {
+	hosttest.Symlink(t, target, inbox+"/"+name)
+	receipts := check.Must(fileguard.Open(inbox, formats.Senders, nil))
+	check.NoError(t, receipts.Put(fileguard.Receipt{Name: name, Sender: "ann", SHA256: fmt.Sprintf("%x", treeentry.LinkDigest(target))}))
+	check.NoError(t, receipts.Close())
+}
+
 func TestNoPathOfACommandLeadsThroughAReceivedLink(t *testing.T) {
 	inbox, private := t.TempDir(), t.TempDir()
-	hosttest.Symlink(t, private, inbox+"/tree/door")
-	receipts := check.Must(fileguard.Open(inbox, formats.Senders, nil))
-	check.NoError(t, receipts.Put(fileguard.Receipt{Name: "tree/door", Sender: "ann", SHA256: fmt.Sprintf("%x", treeentry.LinkDigest(private))}))
-	check.NoError(t, receipts.Close())
+	receiveLink(t, inbox, "tree/door", private)
 	path := inbox + "/tree/door/file"
 	t.Setenv("ZYRE_LOG_DB", path)
 	wantRefusal := func(stdin string, args ...string) {
 		_, stdout, stderr := clitest.Execute(t, stdin, args...)
-		check.Equal(t, fmt.Sprint(args, " is refused in ", stdout, stderr), strings.Contains(stdout+stderr, "a received link is not followed"), true)
+		check.Equal(t, fmt.Sprint(args, " is refused in ", stdout, stderr), strings.Contains(stdout+stderr, linkRefusal), true)
 	}
 	wantRefusal("", "keyring", "allow", path, strings.Repeat("1", 40))
 	wantRefusal("", "keyring", "revoke", path, "ann")

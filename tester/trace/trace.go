@@ -23,7 +23,7 @@ type Writer struct {
 
 // Create creates or truncates a file, and starts a history in it.
 func Create(path string) (*Writer, error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666) // os.Create would read from a pipe too
+	f, err := disk.OS.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666) // os.Create would read from a pipe too
 	if err != nil {
 		return nil, disk.Explain(path, err)
 	}

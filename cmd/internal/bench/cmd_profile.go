@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/outfile"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // profiled adds the --cpu-profile flag to cmd and its subcommands.
@@ -23,7 +24,7 @@ func profiled(cmd *cobra.Command) {
 		if err := outfile.Check(cmd, path, outfile.Other); err != nil {
 			return fmt.Errorf("--cpu-profile: %w", err)
 		}
-		if file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666); err != nil {
+		if file, err = disk.OS.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666); err != nil {
 			return fmt.Errorf("--cpu-profile: %w", err)
 		}
 		return pprof.StartCPUProfile(file)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
@@ -82,7 +83,7 @@ func copies(bytes uint64, size int64) string {
 
 // writeRandomFile writes a file of random bytes.
 func writeRandomFile(path string, size int64) error {
-	file, err := os.Create(path)
+	file, err := disk.OS.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o666)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // setLogger configures logging as the file specifies. Without a file, only warnings and errors are
@@ -35,7 +36,7 @@ func openLog(opts *server.Options, stderr io.Writer) (server.Logger, error) {
 	switch {
 	case opts.LogFile != "":
 		// The logger would exit the program if it could not open the file.
-		file, err := os.OpenFile(opts.LogFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
+		file, err := disk.OS.OpenFile(opts.LogFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
 		if err != nil {
 			return nil, fmt.Errorf("log_file: %w", err)
 		}

@@ -145,7 +145,7 @@ func (s *saver) checkSpace(extra int64) error {
 
 // place renames a complete part to the first free name of "plan.txt", "plan (2).txt" and so on.
 func (s *saver) place(part, name string) (string, error) {
-	root, err := os.OpenRoot(s.dir)
+	root, err := disk.OS.OpenRoot(s.dir)
 	if err != nil {
 		return "", err
 	}
@@ -198,7 +198,7 @@ func (s *saver) newDirectory(name string) (string, error) {
 	if err := s.ensureDir(); err != nil {
 		return "", err
 	}
-	root, err := os.OpenRoot(s.dir)
+	root, err := disk.OS.OpenRoot(s.dir)
 	if err != nil {
 		return "", err
 	}

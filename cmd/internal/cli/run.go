@@ -17,8 +17,10 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // The exit codes.
@@ -52,6 +54,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 }
 
 func run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, streams *lifecycle.Streams) int {
+	disk.Guard(fileguard.CheckPath)    // Commands derive names, such as BOX.lock, that no flag has checked.
 	args = append([]string{}, args...) // nil would mean os.Args
 	root.SetArgs(escapeNumbers(root, escapeKeyArgs(args)))
 	root.SetIn(stdin)

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"io"
 	"net/url"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -151,7 +151,7 @@ func (w *Worker) parseTree(r *service.Request, run *hostedRun) (order []byte, er
 func (run *hostedRun) syncTree(ctx context.Context, r *service.Request, order []byte, incoming io.Reader) error {
 	manifest := run.manifest
 	checkout := run.checkout
-	root, err := os.OpenRoot(checkout.Tree)
+	root, err := disk.OS.OpenRoot(checkout.Tree)
 	if err != nil {
 		return err
 	}

@@ -136,7 +136,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 		if resume {
 			return nil, fmt.Errorf("%s is not a regular file, so --resume cannot read it", path)
 		}
-		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+		file, err := disk.OS.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 		return &jobLog{file: &disk.Locked{File: file}, service: service, startsOver: true}, err
 	}
 	if _, err := disk.PrepareStore(path); err != nil {

@@ -101,7 +101,7 @@ func (c *returnCollector) walk(ctx context.Context, visit func(string, fs.FileIn
 // It removes the files that the job created, so that the next job cannot append to them, and so that
 // the search does not get slower with every job. It spares those that the output of the setup needs.
 func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) error, notes io.Writer) error {
-	root, err := os.OpenRoot(c.dir)
+	root, err := disk.OS.OpenRoot(c.dir)
 	if err != nil {
 		return err
 	}

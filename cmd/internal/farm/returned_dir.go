@@ -53,7 +53,7 @@ func openReturnDir(path string, patterns tree.Patterns, resume bool) (*returnDir
 	if err := disk.MkdirAll(path, 0o777); err != nil {
 		return nil, err
 	}
-	root, err := os.OpenRoot(path)
+	root, err := disk.OS.OpenRoot(path)
 	if err != nil {
 		return nil, err
 	}

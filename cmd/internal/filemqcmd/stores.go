@@ -88,9 +88,6 @@ func (f *storeSet) published(dir string, cfg filestore.Config) (*publishedDir, e
 
 // inbox opens a destination directory, creating it if necessary.
 func (f *storeSet) inbox(dir string) (*clientInbox, error) {
-	if err := fileguard.CheckPath(dir); err != nil {
-		return nil, err
-	}
 	if err := disk.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}

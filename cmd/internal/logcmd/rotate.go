@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/zrelog/logfile"
 )
 
@@ -34,9 +33,6 @@ When the command exits, FILE is complete and no program has it open.`,
 			}
 			if args[0] == "" {
 				return console.Usagef("the file name is empty")
-			}
-			if err := fileguard.CheckPath(db); err != nil { // It may come from the variable.
-				return err
 			}
 			log := cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn)
 			return logfile.Rotate(cmd.Context(), db, args[0], log)

@@ -141,7 +141,7 @@ func (d *Digests) Save() error {
 	if frames == nil {
 		return nil
 	}
-	dir, err := os.OpenRoot(filepath.Dir(d.path)) // Whoever can write to a source must not redirect this with a link.
+	dir, err := disk.OS.OpenRoot(filepath.Dir(d.path)) // Whoever can write to a source must not redirect this with a link.
 	if err != nil {
 		return err
 	}

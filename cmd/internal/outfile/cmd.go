@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
+	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 )
 
 // Check returns an error if writing an output to path would replace a store, or take the place of one of its
@@ -19,6 +20,9 @@ import (
 func Check(cmd *cobra.Command, path string, own Kind) error {
 	if path == "" {
 		return nil
+	}
+	if err := fileguard.CheckPath(path); err != nil { // The writer may be a library that bypasses disk.Guard.
+		return err
 	}
 	kind, err := kindOf(path)
 	if err != nil {

@@ -1,7 +1,6 @@
 package pipe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/letters/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -118,7 +116,7 @@ func (s *session) openBox(ctx context.Context, path string) error {
 		return nil
 	}
 	path, err := letterscmd.BoxPath(path)
-	if err = cmp.Or(err, fileguard.CheckPath(path)); err != nil {
+	if err != nil {
 		return err
 	}
 	turn, err := letterscmd.AwaitTurn(ctx, path, s.stderr)

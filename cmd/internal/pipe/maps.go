@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/shared/engine"
 	"github.com/zyremesh/go-zyre/internal/zyre/discovery/waitrule"
@@ -253,9 +252,6 @@ type keepParams struct {
 
 // mapKeep opens a map as a persistent replica.
 func (s *session) mapKeep(p keepParams) (task, error) {
-	if err := fileguard.CheckPath(p.File); err != nil {
-		return task{}, err
-	}
 	opts := shared.Options{File: p.File, FlushInterval: time.Duration(p.Flush)}
 	return s.onMap(p.Map, opts, func(_ context.Context, m *openMap) (any, error) {
 		if m.file != p.File {

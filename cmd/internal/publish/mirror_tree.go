@@ -66,7 +66,7 @@ func digestsPath(dir string) string {
 	if err != nil || strings.HasPrefix(cache, dir) { // Nothing is written into a source.
 		return ""
 	}
-	_ = os.MkdirAll(cache, 0o700) // Without it, each run reads the files.
+	_ = disk.OS.MkdirAll(cache, 0o700) // Without it, each run reads the files.
 	return filepath.Join(cache, tree.Tag(dir+"\n"))
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -109,7 +110,7 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 	file, err := r.openVerified(job.File)
 	if isInstalled, _ := r.outcome(job.File); isInstalled && errors.Is(err, errFileRemoved) {
 		// An interrupted attempt has deleted the image. Reads must fail, so that this one cannot install an empty file.
-		file, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+		file, err = disk.OS.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	}
 	if err != nil {
 		if r.inbox.CheckLatest(job.File) == nil { // otherwise, the next version is about to replace the job

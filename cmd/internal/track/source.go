@@ -102,7 +102,7 @@ func sourceID(source string) (string, error) {
 	if info, err := os.Lstat(dir); err == nil && !info.IsDir() {
 		return "", fmt.Errorf("%s is not a directory", dir)
 	}
-	root, err := os.OpenRoot(dir)
+	root, err := disk.OS.OpenRoot(dir)
 	if err != nil {
 		return "", disk.Explain(dir, err)
 	}

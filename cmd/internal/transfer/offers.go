@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/naming"
-	"github.com/zyremesh/go-zyre/internal/content/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/zyre/access"
 	"github.com/zyremesh/go-zyre/service"
@@ -98,9 +97,6 @@ func closer(s *service.Service) func() {
 
 // MakeInbox creates the inbox directory if it does not exist.
 func MakeInbox(dir string) error {
-	if err := fileguard.CheckPath(dir); err != nil {
-		return err
-	}
 	if err := disk.MkdirAll(dir, 0o777); err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}

@@ -19,20 +19,68 @@ type Dir interface {
 	Remove(name string) error
 }
 
-// OS is the Dir whose names are ordinary paths.
+// OS is the Dir whose names are ordinary paths. Its methods are those of package os, but obey [Guard].
 var OS paths
 
 type paths struct{}
 
-func (paths) Name() string                              { return "" }
-func (paths) OpenRoot(name string) (*os.Root, error)    { return os.OpenRoot(name) }
-func (paths) Lstat(name string) (fs.FileInfo, error)    { return os.Lstat(name) }
-func (paths) Readlink(name string) (string, error)      { return os.Readlink(name) }
-func (paths) Mkdir(name string, perm fs.FileMode) error { return os.Mkdir(name, perm) }
-func (paths) Rename(from, to string) error              { return os.Rename(from, to) }
-func (paths) Remove(name string) error                  { return os.Remove(name) }
+func (paths) Name() string                         { return "" }
+func (paths) Readlink(name string) (string, error) { return os.Readlink(name) }
+
 func (paths) OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) {
+	if err := checkPath(name); err != nil {
+		return nil, err
+	}
 	return os.OpenFile(name, flag, perm)
+}
+
+func (paths) WriteFile(name string, content []byte, perm fs.FileMode) error {
+	if err := checkPath(name); err != nil {
+		return err
+	}
+	return os.WriteFile(name, content, perm)
+}
+
+func (paths) OpenRoot(name string) (*os.Root, error) {
+	if err := checkPath(name); err != nil {
+		return nil, err
+	}
+	return os.OpenRoot(name)
+}
+
+func (paths) Mkdir(name string, perm fs.FileMode) error {
+	if err := checkPath(name); err != nil { // Callers go on to use a directory that already exists.
+		return err
+	}
+	return os.Mkdir(name, perm)
+}
+
+func (paths) MkdirAll(name string, perm fs.FileMode) error {
+	if err := checkPath(name); err != nil {
+		return err
+	}
+	return os.MkdirAll(name, perm)
+}
+
+func (paths) Lstat(name string) (fs.FileInfo, error) {
+	if err := checkParent(name); err != nil {
+		return nil, err
+	}
+	return os.Lstat(name)
+}
+
+func (paths) Rename(from, to string) error {
+	if err := errors.Join(checkParent(from), checkParent(to)); err != nil {
+		return err
+	}
+	return os.Rename(from, to)
+}
+
+func (paths) Remove(name string) error {
+	if err := checkParent(name); err != nil {
+		return err
+	}
+	return os.Remove(name)
 }
 
 // OpenFile is like os.OpenFile for a program's state. A file that root creates belongs to the owner of its

@@ -11,6 +11,8 @@
 // [Save] writes a file at a path that a user chose. It replaces the content, but preserves what the user
 // set up: symbolic links, mode, owner, devices and named pipes.
 //
+// Use [OS] instead of package os to open or create what may be written, so that [Guard] sees every such path.
+//
 // All stored files share one policy. Only content that was read and found invalid is damage
 // ([ErrDamaged]), and only then may a program use [SetAside] or [CopyAside] and start over. After any other
 // error, it leaves the file untouched, and reports the result of [Explain] or [Newer].

@@ -104,6 +104,9 @@ func MayCreate(path string, err error) bool {
 
 // ReadFile is like os.ReadFile, and passes errors to [Explain].
 func ReadFile(path string) ([]byte, error) {
+	if err := checkPath(path); err != nil {
+		return nil, err
+	}
 	content, err := os.ReadFile(path)
 	return content, Explain(path, err)
 }

@@ -41,7 +41,7 @@ func FlushDirIn(root Dir, dir string) error {
 // chosen as in [OpenFile].
 func MkdirAll(dir string, perm fs.FileMode) error {
 	missing := missingDirs(dir)
-	if err := os.MkdirAll(dir, perm); err != nil {
+	if err := OS.MkdirAll(dir, perm); err != nil {
 		return Explain(dir, err)
 	}
 	for _, created := range missing {

@@ -117,7 +117,7 @@ func CheckSavable(path string) error {
 		return nil // a pipe may have no reader yet
 	}
 	if err == nil {
-		f, err := os.OpenFile(path, os.O_WRONLY, 0)
+		f, err := OS.OpenFile(path, os.O_WRONLY, 0)
 		if err != nil {
 			return Explain(path, err)
 		}
@@ -136,7 +136,7 @@ func CheckSavable(path string) error {
 
 // stream writes directly to path, without a temporary file.
 func stream(path string, flag int, write func(io.Writer) error) error {
-	f, err := os.OpenFile(path, flag, 0)
+	f, err := OS.OpenFile(path, flag, 0)
 	if err != nil {
 		return err
 	}
@@ -146,6 +146,11 @@ func stream(path string, flag int, write func(io.Writer) error) error {
 // follow resolves symbolic links, even if the final target does not exist. It does not follow the links
 // that represent a process's file descriptors.
 func follow(dir Dir, path string) (string, error) {
+	if dir == OS { // The guard would find no link in the result.
+		if err := checkPath(path); err != nil {
+			return "", err
+		}
+	}
 	for range maxLinks {
 		to, err := dir.Readlink(path)
 		if err != nil || isDescriptor(path) {

@@ -136,7 +136,7 @@ func (d *Download) report() {
 func (d *Download) Resume(ctx context.Context, request func(offset int64) iter.Seq2[[]byte, error]) (err error) {
 	var part *os.File
 	if d.isOutside {
-		part, err = os.OpenFile(d.space.path, os.O_RDWR|os.O_CREATE, 0o666)
+		part, err = disk.OS.OpenFile(d.space.path, os.O_RDWR|os.O_CREATE, 0o666)
 	} else {
 		part, err = disk.OpenFile(disk.OS, d.space.path, os.O_RDWR|os.O_CREATE, 0o600)
 	}

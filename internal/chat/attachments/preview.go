@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/chat/model"
 	"github.com/zyremesh/go-zyre/internal/chat/photo"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -48,7 +49,7 @@ func (s *Store) savePreview(name string, preview []byte) error {
 		return err
 	}
 	defer space.release()
-	if err := os.WriteFile(space.path, preview, 0o600); err != nil {
+	if err := disk.OS.WriteFile(space.path, preview, 0o600); err != nil {
 		return errors.Join(err, os.Remove(space.path))
 	}
 	return os.Rename(space.path, s.Path(name))

@@ -168,7 +168,7 @@ func (s *Store) spareSpace(path string) (spare, reserve int64, isKnown bool) {
 }
 
 func diskFree(dir string) (free, defaultReserve int64, isKnown bool) {
-	root, err := os.OpenRoot(dir)
+	root, err := disk.OS.OpenRoot(dir)
 	if err != nil {
 		return 0, 0, false
 	}

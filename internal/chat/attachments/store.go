@@ -232,7 +232,7 @@ func (s *Store) copyOut(content io.Reader, size int64, path string) error {
 		return err
 	}
 	defer space.release()
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	file, err := disk.OS.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err
 	}

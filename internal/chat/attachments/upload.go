@@ -205,7 +205,7 @@ func (u *Upload) Append(ctx context.Context, offset int64, r io.Reader) (int64, 
 	case offset != u.Offset():
 		return u.Offset(), ErrOffset
 	}
-	file, err := os.OpenFile(u.space.path, os.O_WRONLY|os.O_APPEND, 0)
+	file, err := disk.OS.OpenFile(u.space.path, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return offset, err
 	}
@@ -244,7 +244,7 @@ func (u *Upload) Edit(ctx context.Context, change func(*os.File) (changed bool, 
 	if err := u.CheckComplete(); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(u.space.path, os.O_RDWR, 0)
+	file, err := disk.OS.OpenFile(u.space.path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/base/backoff"
 	"github.com/zyremesh/go-zyre/internal/base/clock"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/sqlitefile"
 )
 
@@ -259,7 +260,7 @@ func (t *Tx) finish(changes ...*change) error {
 // notifyOwner closes the log as a writer, which wakes a program that has the box open and does not poll. SQLite's own
 // writes come before the commit is visible. Closing the database instead would release SQLite's locks.
 func (f *File) notifyOwner() {
-	if log, err := os.OpenFile(f.path+"-wal", os.O_WRONLY, 0); err == nil { // Without a log, the owner polls.
+	if log, err := disk.OS.OpenFile(f.path+"-wal", os.O_WRONLY, 0); err == nil { // Without a log, the owner polls.
 		_ = log.Close() // Nothing was written.
 	}
 }

@@ -68,7 +68,7 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 
 // noteInode records for other programs which file the owner has open. The empty string means none.
 func noteInode(path, inode string) {
-	_ = os.WriteFile(path+".lock", []byte(inode), 0o600) // A box on a full disk must still open.
+	_ = disk.OS.WriteFile(path+".lock", []byte(inode), 0o600) // A box on a full disk must still open.
 }
 
 // A connector opens connections to a file, but refuses to while the file is moved.

@@ -147,7 +147,7 @@ func Reclaim(path string) (report string) {
 // recovery has left behind.
 func finishRescue(path string) error {
 	rescued := filepath.Join(path+formats.RescueSuffix, rescuedName)
-	_, err := os.Lstat(rescued)
+	_, err := disk.OS.Lstat(rescued)
 	if errors.Is(err, fs.ErrNotExist) {
 		_ = os.RemoveAll(path + formats.RescueSuffix) // If it remains, opening the box fails.
 		return nil

@@ -47,7 +47,7 @@ func salvage(path string) error {
 	if err := disk.Mkdir(disk.OS, dir, 0o700); err != nil {
 		return err
 	}
-	empty, err := os.OpenFile(fresh, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	empty, err := disk.OS.OpenFile(fresh, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return disk.Explain(fresh, err)
 	}
@@ -131,7 +131,7 @@ func copyFile(path, to, suffix string, filler byte) error {
 	defer func() { _ = file.Close() }() // It was only read.
 	// The copy stays this user's, because the owner of the directory may not be allowed to read the original.
 	_ = os.Remove(to + suffix) // If it remains, it cannot be created.
-	copied, err := os.OpenFile(to+suffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	copied, err := disk.OS.OpenFile(to+suffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

@@ -281,7 +281,7 @@ func (t *Tx) requireRoom(size int) error {
 // freeSpace returns the free bytes on the disk of a file, or a huge number if they are unknown. Tests
 // replace it.
 var freeSpace = func(path string) int64 {
-	if dir, err := os.OpenRoot(filepath.Dir(path)); err == nil {
+	if dir, err := disk.OS.OpenRoot(filepath.Dir(path)); err == nil {
 		defer func() { _ = dir.Close() }() // nothing was written
 		if free, ok := disk.FreeBytes(dir); ok {
 			return free

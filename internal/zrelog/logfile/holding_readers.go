@@ -75,7 +75,7 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 // by another user. If that fails, the downtime after a kill is counted from the last stored record.
 func (h *sharedHolder) renewStamp() {
 	_ = os.Remove(h.stamp)
-	if f, err := os.OpenFile(h.stamp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
+	if f, err := disk.OS.OpenFile(h.stamp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
 		_ = f.Close() // nothing was written
 	}
 }

@@ -34,20 +34,21 @@ var errLogOpen = errors.New("another program has the log open")
 func Rotate(ctx context.Context, db, to string, log *slog.Logger) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
 	defer cancel()
-	if _, err := os.Stat(db); errors.Is(disk.Explain(db, err), fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", db, store.ErrMissing)
-	}
-	db, err = disk.PrepareStore(db) // Keep a symlink in place, so that it points to the new log.
+	target, err := disk.PrepareStore(db)
 	if err != nil {
 		return err
 	}
+	if _, err := os.Stat(db); errors.Is(disk.Explain(db, err), fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", db, store.ErrMissing)
+	}
+	db = target // Keep a symlink in place, so that it points to the new log.
 	if err := checkNewName(db, to); err != nil {
 		return err
 	}
 	requestFlush(ctx, db)
 	_ = recoverSpool(ctx, db) // Otherwise its lines go to the next log.
 	request := db + formats.RotateSuffix
-	if err := os.WriteFile(request, nil, 0o600); err != nil {
+	if err := disk.OS.WriteFile(request, nil, 0o600); err != nil {
 		return disk.Explain(request, err)
 	}
 	defer func() {

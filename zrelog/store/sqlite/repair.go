@@ -136,7 +136,7 @@ func finishRebuild(path string, log *slog.Logger) error {
 	path = resolved(path)
 	dir := path + formats.RescueSuffix
 	complete := filepath.Join(dir, completeName)
-	if _, err := os.Lstat(complete); err == nil {
+	if _, err := disk.OS.Lstat(complete); err == nil {
 		aside, err := disk.SetAside(disk.OS, path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The old log stays in use, which outdates the new one.
 			return errors.Join(err, os.RemoveAll(dir))

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // gitIndex may change during a setup, because even "git status" rewrites it.
@@ -57,7 +59,7 @@ func (s *SetupOutput) Scan(ctx context.Context) (err error) {
 
 // checkSources returns an error if the setup has changed or removed an entry of the manifest.
 func (s *SetupOutput) checkSources(ctx context.Context) error {
-	root, err := os.OpenRoot(s.checkout.Tree)
+	root, err := disk.OS.OpenRoot(s.checkout.Tree)
 	if err != nil {
 		return err
 	}

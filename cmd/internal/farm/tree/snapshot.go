@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/order"
 )
 
@@ -90,7 +91,7 @@ func (s *Snapshot) ID() string {
 }
 
 func (s *Snapshot) fill(ctx context.Context, entries []entry) (err error) {
-	s.root, err = os.OpenRoot(s.Dir)
+	s.root, err = disk.OS.OpenRoot(s.Dir)
 	if err != nil {
 		return err
 	}

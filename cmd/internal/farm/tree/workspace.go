@@ -41,7 +41,7 @@ type Workspace struct {
 
 // OpenWorkspace creates the directory if needed, and evicts idle checkouts until it is within limit bytes.
 func OpenWorkspace(ctx context.Context, dir string, limit int64) (*Workspace, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := disk.OS.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	dir, err := filepath.Abs(dir)
@@ -60,7 +60,7 @@ func OpenWorkspace(ctx context.Context, dir string, limit int64) (*Workspace, er
 
 // withLock calls work while holding the workspace lock, which excludes other runs and processes.
 func (w *Workspace) withLock(ctx context.Context, work func() error) error {
-	if err := os.MkdirAll(w.dir, 0o700); err != nil {
+	if err := disk.OS.MkdirAll(w.dir, 0o700); err != nil {
 		return err
 	}
 	lock, err := disk.AwaitLock(ctx, filepath.Join(w.dir, strings.TrimSuffix(WorkspaceLockFile, ".lock")))
@@ -150,7 +150,7 @@ func (w *Workspace) evictForDisk(own string, bytes int64) (bool, error) {
 // diskHasFree reports whether the disk of dir has the given free space. If that is unknown, it assumes
 // so.
 func diskHasFree(dir string, bytes int64) bool {
-	root, err := os.OpenRoot(dir)
+	root, err := disk.OS.OpenRoot(dir)
 	if err != nil {
 		return true
 	}
@@ -176,7 +176,7 @@ func (w *Workspace) removeIfIdle(name string) (removed bool, _ error) {
 // remove deletes a checkout. The size file is deleted last, so that after a crash the remains are
 // still recognized and can be evicted.
 func (w *Workspace) remove(name string) error {
-	root, err := os.OpenRoot(w.dir)
+	root, err := disk.OS.OpenRoot(w.dir)
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,7 @@ func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout,
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := disk.OS.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	lock, err := disk.LockBeside(filepath.Join(dir, sizeFile))
@@ -132,7 +132,7 @@ func (c *Checkout) size() int64 {
 }
 
 func (c *Checkout) removePart(part string) error {
-	root, err := os.OpenRoot(c.path(""))
+	root, err := disk.OS.OpenRoot(c.path(""))
 	if err != nil {
 		return err
 	}
@@ -149,7 +149,7 @@ func ensureDir(dir string) error {
 }
 
 func (c *Checkout) writeSize(size int64) error {
-	return os.WriteFile(c.path(sizeFile), fmt.Appendln(nil, size), 0o600)
+	return disk.OS.WriteFile(c.path(sizeFile), fmt.Appendln(nil, size), 0o600)
 }
 
 // Similar opens the most recently used other trees, which may contain files that this one needs. They
@@ -162,7 +162,7 @@ func (c *Checkout) Similar() []*os.Root {
 		if children, _ := os.ReadDir(dir); len(children) == 1 { // A workspace that 0.2.0 wrote has the files directly in dir.
 			dir = filepath.Join(dir, children[0].Name())
 		}
-		if root, err := os.OpenRoot(dir); err == nil {
+		if root, err := disk.OS.OpenRoot(dir); err == nil {
 			roots = append(roots, root)
 		}
 	}

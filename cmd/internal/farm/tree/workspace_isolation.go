@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // maxName is the longest file name that common file systems allow.
@@ -41,7 +43,7 @@ func (c *Checkout) isolate() error {
 	}
 	// Tools such as tox clear the environment, so GIT_CEILING_DIRECTORIES is not enough. A pointer to
 	// a missing repository also ends git's search.
-	return os.WriteFile(c.path(GitDir), []byte("gitdir: not-sent-by-the-caller\n"), 0o600)
+	return disk.OS.WriteFile(c.path(GitDir), []byte("gitdir: not-sent-by-the-caller\n"), 0o600)
 }
 
 // Env returns the environment variables for commands that run in the checkout.

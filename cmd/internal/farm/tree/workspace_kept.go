@@ -67,7 +67,7 @@ func (c *Checkout) kept(m *Manifest) ([]string, error) {
 // Discard makes the next Restore remove everything that was kept. It must precede any change that could
 // leave those files incomplete. It works on a full disk.
 func (c *Checkout) Discard() error {
-	root, err := os.OpenRoot(c.workspace.dir)
+	root, err := disk.OS.OpenRoot(c.workspace.dir)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // cacheDir creates a directory in the user's cache, and returns its path.
@@ -14,7 +16,7 @@ func cacheDir(name string) (string, error) {
 		return "", err
 	}
 	dir := filepath.Join(cache, "zyre", name)
-	return dir, os.MkdirAll(dir, 0o777)
+	return dir, disk.OS.MkdirAll(dir, 0o777)
 }
 
 // prune removes all but the newest entries of dir that match pattern. It ignores errors, because

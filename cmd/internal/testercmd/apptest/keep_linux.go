@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 )
 
@@ -29,7 +30,7 @@ func openHidden(dir string) (*hiddenDir, error) {
 	if err := checkNoMounts(dir); err != nil {
 		return nil, err
 	}
-	root, err := os.OpenRoot(dir)
+	root, err := disk.OS.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (c *Config) ClaimDir() (err error) {
 	if c.Dir == "" {
 		return nil
 	}
-	if err := os.MkdirAll(c.Dir, 0o777); err != nil {
+	if err := disk.OS.MkdirAll(c.Dir, 0o777); err != nil {
 		return err
 	}
 	if c.From == "" {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
@@ -116,7 +117,7 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	var used []int
 	for number := 1; number <= cfg.Hosts; number++ {
 		hostDir := filepath.Join(files, HostName(number))
-		if err := os.MkdirAll(hostDir, 0o777); err != nil {
+		if err := disk.OS.MkdirAll(hostDir, 0o777); err != nil {
 			return nil, err
 		}
 		if files, _ := os.ReadDir(hostDir); len(files) > 0 { // An unreadable directory fails later, when the program starts.

@@ -45,7 +45,7 @@ func newLog[R Record](root *os.Root, name string) *Log[R] {
 // Open reads and compacts the file with the given name in dir, or creates it. If upgrade is not
 // nil, it converts each live record to the current format first. It must not change the key.
 func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
-	root, err := os.OpenRoot(dir)
+	root, err := disk.OS.OpenRoot(dir)
 	if err != nil {
 		return nil, disk.Explain(dir, err)
 	}

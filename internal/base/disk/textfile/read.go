@@ -38,7 +38,7 @@ const (
 // Bytes reads a file of at most limit bytes. Errors include the file's path.
 func Bytes(path string, limit int, access Access) ([]byte, error) {
 	// Without O_NONBLOCK, opening a named pipe would wait for a writer.
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	f, err := disk.OS.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, disk.Explain(path, err)
 	}

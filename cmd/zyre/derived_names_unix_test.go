@@ -121,7 +121,7 @@ func TestADerivedNameFollowsTheUsersOwnLink(t *testing.T) {
 }
 
 // isStarted matches what the daemons print once they have opened their files.
-var isStarted = regexp.MustCompile(`receives letters|collects at|keeps the map|voting on|recording`)
+var isStarted = regexp.MustCompile(`receives letters|collects at|keeps the map|voting on`)
 
 // interrupter is the output of a command, which it interrupts once that has started.
 type interrupter struct {

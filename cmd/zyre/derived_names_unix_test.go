@@ -42,7 +42,7 @@ var derivedNames = []derivedName{
 	{command: "roster init office --roster .", name: "key_secret", isAvoided: true},
 	{command: "roster add bob --roster r --out bob", name: "r/roster.lock", setup: rosterCommand},
 	{command: "inventory --keep fleet --roster r", name: "fleet.lock", setup: rosterCommand},
-	{command: "inventory --keep fleet --roster r", name: "fleet.new", setup: rosterCommand, isAvoided: true},
+	{command: "inventory --keep fleet --roster r --json", name: "fleet.new", setup: rosterCommand, isAvoided: true},
 	{command: "tester cluster --scenario renumber --trace .", name: "renumber.trace"},
 
 	{command: inboxCommand, name: "b.db.lock"},
@@ -121,7 +121,7 @@ func TestADerivedNameFollowsTheUsersOwnLink(t *testing.T) {
 }
 
 // isStarted matches what the daemons print once they have opened their files.
-var isStarted = regexp.MustCompile(`receives letters|collects at|keeps the map|voting on`)
+var isStarted = regexp.MustCompile(`receives letters|collects at|keeps the map|voting on|READY`)
 
 // interrupter is the output of a command, which it interrupts once that has started.
 type interrupter struct {

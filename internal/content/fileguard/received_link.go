@@ -116,7 +116,8 @@ func hasReceipt(dir, receipts, name, target string, link fs.FileInfo) bool {
 	byDigest, err := linkReceipts(dir, receipts, disk.VersionOf(info))
 	now, nowErr := os.Lstat(filepath.Join(dir, name))
 	hasChanged := nowErr != nil || disk.VersionOf(now) != disk.VersionOf(link) // Its receipt may have gone with it.
-	if err != nil || hasChanged || treeentry.IsState(name) {                   // What is moved aside loses its receipt.
+	isInState := treeentry.IsState(filepath.Dir(name))                         // What is moved aside loses its receipt.
+	if err != nil || hasChanged || isInState {
 		return true
 	}
 	names := byDigest[fmt.Sprintf("%x", treeentry.LinkDigest(target))]

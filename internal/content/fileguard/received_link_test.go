@@ -40,6 +40,7 @@ func TestNoPathLeavesThroughAReceivedLink(t *testing.T) {
 	check.NoError(t, os.Rename("in/old", "in/renamed"))
 	hosttest.Symlink(t, dir+"/private", "in/tree/own")
 	hosttest.Symlink(t, "/usr", "in/.filemq/aside/tree/out")
+	hosttest.Symlink(t, dir+"/private/key", "in/"+formats.ChatReceipts)
 	hosttest.Symlink(t, "in/tree/out", "shortcut")
 	for _, path := range []string{
 		"in/tree/out", "in/tree/out/", "in/tree/out/key", "in/tree/out/new/dir", "in/tree/out/..", "in/tree/up", "in/tree/dangling", "in/tree/chain",
@@ -50,7 +51,7 @@ func TestNoPathLeavesThroughAReceivedLink(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"in/tree/inside": "in/tree/f", "in/tree/absolute": "in/tree/f", "in/tree/self/new": "in/tree/new", "in/@G/a/inside": "in/@G/a/f",
-		"in/tree/own/key": "private/key",
+		"in/tree/own/key": "private/key", "in/" + formats.ChatReceipts: "private/key",
 	} {
 		check.Equal(t, path, check.Must(RealPath(path)), filepath.Join(dir, want))
 	}

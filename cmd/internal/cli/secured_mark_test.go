@@ -130,6 +130,8 @@ func TestTheConfigurationDirectoryCountsIfItLedToARoster(t *testing.T) {
 	bench := meshFlags(t, "")
 	bench.security.cmd.Use = "bench" // It uses no default roster in any environment.
 	check.NoError(t, bench.security.refuseAccident())
+	check.NoError(t, configure(t, "ZYRE_SECRET_FILE=s"))
+	check.Equal(t, "bench obeys other marks", errors.Is(bench.security.refuseAccident(), ErrLostSecurity), true)
 }
 
 func TestTheMarkIsWrittenOnceAndCanBeRemoved(t *testing.T) {
@@ -168,6 +170,7 @@ func TestSudoSeesTheMarkOfItsUser(t *testing.T) {
 	home := newAccount(t)
 	check.NoError(t, configure(t, "ZYRE_SECRET_FILE=s"))
 	hosttest.NewHome(t)
+	t.Chdir(home) // Without sudo, the other home is "", which must not mean the working directory.
 	wantLost(t, "", "")
 	t.Setenv("SUDO_HOME", home)
 	wantLost(t, "SUDO_USER=ann", "ZYRE_SECRET_FILE")

@@ -14,7 +14,7 @@ func TestEveryOperationAsksTheGuard(t *testing.T) {
 	barred, free := t.TempDir(), filepath.Join(t.TempDir(), "free")
 	errBarred := errors.New("barred")
 	Guard(func(path string) error {
-		if strings.HasPrefix(path, barred) {
+		if strings.HasPrefix(path, barred) || path == os.DevNull {
 			return errBarred
 		}
 		return nil
@@ -24,22 +24,23 @@ func TestEveryOperationAsksTheGuard(t *testing.T) {
 	check.NoError(t, errors.Join(os.WriteFile(old, []byte("old"), 0o600), os.WriteFile(free, nil, 0o600)))
 	errorOf := func(_ any, err error) error { return err }
 	for name, err := range map[string]error{
-		"OpenFile":     errorOf(OpenFile(OS, fresh, os.O_WRONLY|os.O_CREATE, 0o600)),
-		"OpenRoot":     errorOf(OS.OpenRoot(barred)),
-		"WriteFile":    OS.WriteFile(old, nil, 0o600),
-		"Mkdir":        Mkdir(OS, fresh, 0o700),
-		"MkdirAll":     MkdirAll(fresh, 0o700),
-		"Lstat":        errorOf(OS.Lstat(old)),
-		"Rename from":  OS.Rename(old, free),
-		"Rename to":    OS.Rename(free, fresh),
-		"Remove":       OS.Remove(old),
-		"ReadFile":     errorOf(ReadFile(old)),
-		"Save":         SaveBytes(old, 0o600, nil),
-		"CheckSavable": CheckSavable(old),
-		"Create":       Create(fresh, 0o600, nil),
-		"PrepareStore": errorOf(PrepareStore(old)),
-		"SetAside":     errorOf(SetAside(OS, old)),
-		"LockBeside":   errorOf(LockBeside(old)),
+		"OpenFile":      errorOf(OpenFile(OS, fresh, os.O_WRONLY|os.O_CREATE, 0o600)),
+		"OpenRoot":      errorOf(OS.OpenRoot(barred)),
+		"WriteFile":     OS.WriteFile(old, nil, 0o600),
+		"Mkdir":         Mkdir(OS, fresh, 0o700),
+		"MkdirAll":      MkdirAll(fresh, 0o700),
+		"Lstat":         errorOf(OS.Lstat(old)),
+		"Rename from":   OS.Rename(old, free),
+		"Rename to":     OS.Rename(free, fresh),
+		"Remove":        OS.Remove(old),
+		"ReadFile":      errorOf(ReadFile(old)),
+		"Save":          SaveBytes(old, 0o600, nil),
+		"Save a device": SaveBytes(os.DevNull, 0o600, nil),
+		"CheckSavable":  CheckSavable(old),
+		"Create":        Create(fresh, 0o600, nil),
+		"PrepareStore":  errorOf(PrepareStore(old)),
+		"SetAside":      errorOf(SetAside(OS, old)),
+		"LockBeside":    errorOf(LockBeside(old)),
 	} {
 		check.Equal(t, name+" is refused", errors.Is(err, errBarred), true)
 	}

@@ -179,6 +179,7 @@ linters:
       forbid:
         - {pattern: '^time\.Sleep$', msg: "a test waits for the event itself"}
         - {pattern: '^(os\.Exit|log\.(Fatal|Panic).*)$', msg: a library returns an error}
+        - {pattern: '^os\.(OpenFile|Create|WriteFile|Truncate|MkdirAll|OpenRoot)$', msg: "use disk.OS, which follows no received link"}
         - {pattern: ^panic$, msg: "only for a bug of ours, with \"invariant: …\""}
     funlen: {lines: 70, statements: -1}
     misspell: {ignore-rules: [mosquitto]} # the MQTT broker
@@ -204,6 +205,14 @@ linters:
       # In a simulation, sleeping is exact and takes no time.
       - {linters: [forbidigo], path: '^(zyretest|internal/(suite/(lossy|soak)|base/virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
+      # These are not part of a command, implement disk.OS or its guard, or apply the guard's rule themselves.
+      - linters: [forbidigo]
+        text: received link
+        path: '^(docs|examples|interop|zyretest|cmd/internal/(clitest|suite)|internal/(ci|suite|testing|content/(fileguard|filestore)))/|^internal/base/disk/\w+\.go$|_test\.go'
+      # These only read, or write to /proc, /dev or a private mount.
+      - linters: [forbidigo]
+        text: received link
+        path: '^cmd/internal/(mirror/read|publish/(boundary|lease_linux)|execute/system_linux|testercmd/apptest/(image|names|sandbox)_linux)\.go$'
       # These programs execute themselves as a helper process, which must take over before main or TestMain.
       - linters: [gochecknoinits]
         path: '^(cmd/internal/(execute/guard_(unix|windows)|testercmd/apptest/sandbox_linux)|beacon/netlink_linux_test)\.go$'

@@ -182,7 +182,7 @@ func (f *File) choose(content, size int64) (appends bool, _ error) {
 }
 
 func (f *File) roomOnDisk() int64 {
-	dir, err := os.OpenRoot(filepath.Dir(disk.ResolveExisting(f.path)))
+	dir, err := disk.OS.OpenRoot(filepath.Dir(disk.ResolveExisting(f.path)))
 	if err == nil {
 		defer dir.Close() // It was only read.
 		if free, isKnown := disk.FreeBytes(dir); isKnown {

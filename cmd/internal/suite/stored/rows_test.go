@@ -66,7 +66,10 @@ var storeRows = []*row{
 	},
 }
 
-var isEmpty = notApplicable("the file is empty")
+var (
+	isEmpty       = notApplicable("the file is empty")
+	isNeverOpened = notApplicable("only the file's name is read")
+)
 
 func boxRow(name, file, flag string) *row {
 	return &row{
@@ -84,6 +87,10 @@ var keyRows = []*row{
 	{
 		name: "passphrase", scene: passphraseScene, file: "d/secret", all: `"key":`,
 		policy: trusted, except: results{truncated: notApplicable("the start of a passphrase is a valid passphrase")},
+	},
+	{
+		name: "security mark", scene: markScene, file: ".config/zyre/secured/ZYRE_SECRET_FILE", all: "lacks the ZYRE_SECRET_FILE",
+		policy: trusted, except: results{missing: startsEmpty, truncated: isEmpty, zeroTailed: isEmpty, unreadable: isNeverOpened, dangling: isNeverOpened},
 	},
 
 	{name: "roster", scene: rosterScene, file: "d/roster", all: `"gw"`, upgrade: newerAfter("zyre-roster "), policy: trusted},

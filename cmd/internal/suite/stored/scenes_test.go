@@ -134,6 +134,17 @@ var passphraseScene = &scene{
 	use:   func(s *session) { s.start("listen --secret-file d/secret --json") },
 }
 
+// markScene names an interface that does not exist, because runs on loopback neither leave a mark nor obey one.
+var markScene = &scene{
+	write: func(s *session) {
+		s.run("mkdir d && zyre keygen --passphrase d/secret && ZYRE_SECRET_FILE=d/secret zyre listen --interface none0 --for 1ms")
+	},
+	use: func(s *session) {
+		s.run("zyre listen --interface none0 --for 1ms || [ $? = 2 ]")
+		s.run("ZYRE_SECRET_FILE=d/secret zyre listen --interface none0 --for 1ms")
+	},
+}
+
 const newRoster = "zyre roster init office --roster d && zyre roster add gw --out gw --roster d --wait 1ms"
 
 var rosterScene = &scene{

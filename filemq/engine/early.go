@@ -40,7 +40,7 @@ func (s *Server) announceReading(c *client, sub *sub, fx *Effects) {
 // early announcements.
 func (s *Server) announceEarly(c *client, sub *sub, e *Entry, fx *Effects) bool {
 	_, below := Below(e.Path, sub.path)
-	if isWanted := below && sub.early; !isWanted || s.withholds(c, e) || s.refuses(c, e) {
+	if isWanted := below && sub.early; !isWanted || s.withholds(c, e) || s.defers(c, e) || s.refuses(c, e) {
 		return false
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true}

@@ -23,6 +23,8 @@ type Server struct {
 	next    mono.Time // the earliest deadline, or earlier
 	stats   ServerStats
 	shares  serverShares
+
+	deferred map[Link]*deferrals
 }
 
 // ServerStats contains a server's cumulative counters and current state.
@@ -44,6 +46,7 @@ type ServerStats struct {
 func NewServer(cfg ServerConfig) *Server {
 	s := &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}, dirs: map[string]*file{}}, next: mono.Never}
 	s.tree.options = &s.Options
+	s.deferred = map[Link]*deferrals{}
 	return s
 }
 
@@ -116,9 +119,10 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 		s.early(in, fx)
 	case *Tick:
 		only := s.Options.Resumes
+		s.pruneDeferred()
 		for _, c := range s.clients {
 			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
-			if isMeant && c.isWithheld() {
+			if isMeant && (s.release(c) || c.isWithheld()) {
 				s.sendMore(now, c, fx)
 			}
 		}
@@ -133,9 +137,10 @@ func (s *Server) withholds(c *client, e *Entry) bool {
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 
-// withholdsFrom is like withholds, but takes into account whether the subscriber has the file.
+// withholdsFrom is like withholds, but takes into account whether the subscriber has the file. A deferred one must
+// not hold up the others.
 func (s *Server) withholdsFrom(now mono.Time, c *client, sub *sub, f *file) bool {
-	return !sub.has(now, f) && s.withholds(c, &f.entry)
+	return !sub.has(now, f) && s.withholds(c, &f.entry) && !s.defers(c, &f.entry)
 }
 
 // Stop closes every connection once its queue is sent.

@@ -176,7 +176,7 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 			i++
 		}
 	}
-	return false
+	return s.nextReleased(now, c, fx)
 }
 
 // advance reads the log up to the next change that the client needs.
@@ -265,13 +265,16 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	}
 	if e.Deleted {
 		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
-		return !neverHadIt && s.sendDeletion(c, e, fx)
+		return !neverHadIt && s.sendDeletion(c, f, fx)
 	}
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
 	if hasFile {
 		s.stats.Skipped++
 		s.observe(c, f.fact(verdict.Listed))
 		return s.sendModes(c, e, fx)
+	}
+	if s.setAside(c, f) {
+		return false
 	}
 	c.isBusy = true
 	s.observe(c, f.fact(verdict.Offered))
@@ -296,9 +299,10 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	return true
 }
 
-// sendDeletion reports false if the server sends no deletions.
-func (s *Server) sendDeletion(c *client, e *Entry, fx *Effects) (isSent bool) {
-	if s.tree.options.KeepsCopies {
+// sendDeletion reports false if the server sends no deletions, or defers this one.
+func (s *Server) sendDeletion(c *client, f *file, fx *Effects) (isSent bool) {
+	e := &f.entry
+	if s.tree.options.KeepsCopies || s.setAside(c, f) {
 		return false
 	}
 	s.send(c, wire.Msg{Kind: wire.CHEEZBURGER, Sequence: c.sequence, Op: wire.Delete, Name: e.Path}, fx)

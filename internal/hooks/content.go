@@ -74,6 +74,10 @@ type ContentOptions struct {
 	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
 	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
+	// Defers, if not nil, reports whether a file or its deletion must not be sent to a client yet. Later changes overtake
+	// it, and Content.Resume asks again. has reports whether the client has the published version of another name. Defers
+	// must not block or use the Content. peer is only a claim, and the names do not include the group.
+	Defers func(peer zre.ID, name string, isDeletion bool, has func(name string) bool) bool
 	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
 	IsIncomplete func(path string) bool
 	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.

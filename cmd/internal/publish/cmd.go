@@ -32,8 +32,10 @@ file outside the directory is skipped, or sent as a link with --archive. To send
 that file instead, pass --follow-links.
 
 With --stay, publish keeps running, serves later receivers, and sends your
-changes and deletions. It sends no new files, so renaming a file deletes its
-copies, unless you add --mirror. Stopping publish does not withdraw a file.
+edits, deletions, and renames inside a directory. It sends no new files, unless
+you add --mirror. A rename withdraws a file that is an argument, that leaves its
+directory, or that goes to a receiver with an install command. Stopping publish
+does not withdraw a file.
 
 --mirror implies --archive, and also deletes your unmodified copies of the files
 that the directories lack. Only one mirror feeds a directory, so another one

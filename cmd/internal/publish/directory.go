@@ -23,18 +23,14 @@ func (e treeEntry) child(base string) treeEntry {
 
 // addDir adds the files in a directory and its subdirectories.
 func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) error {
-	source := dirSource{treeEntry: dir}
 	before := len(p.files) + len(p.dirs.published)
 	isSecret := p.Secrets.In(filepath.Clean(dir.at))
 	for _, entry := range entries {
-		if p.Stay {
-			source.names = append(source.names, entry.Name())
-		}
 		if err := p.addEntry(dir.child(entry.Name()), entry, isSecret); err != nil {
 			return err
 		}
 	}
-	p.dirs.add(source, info, len(p.files)+len(p.dirs.published) == before)
+	p.dirs.add(dirSource{treeEntry: dir}, info, len(p.files)+len(p.dirs.published) == before)
 	return nil
 }
 

@@ -1,14 +1,10 @@
 package publish
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -27,14 +23,12 @@ type listedDirs struct {
 	sources   []dirSource // parallel to published
 	next      int         // index of the next directory to check
 	last      time.Time   // when they were last checked
-	hasWarned bool        // about a new entry
 }
 
-// dirSource is a directory as it was when the job started.
+// dirSource locates a published directory.
 type dirSource struct {
 	treeEntry
-	names   []string  // sorted; only with Options.Stay
-	checked time.Time // its modification time when it was last found to have no new entries
+	checked time.Time // its modification time when it last caused a listing
 }
 
 // add adds a directory. It is empty if nothing in it is published.
@@ -46,8 +40,8 @@ func (d *listedDirs) add(dir dirSource, info fs.FileInfo, isEmpty bool) {
 }
 
 // checkDirs examines the next few directories, at most once per idleCheckInterval. It publishes their changed modes,
-// and stops sending an empty one while that is missing.
-func (p *Job) checkDirs(now time.Time, out *transfer.Printer) {
+// stops sending an empty one while that is missing, and has the follower list those with changed entries.
+func (p *Job) checkDirs(now time.Time) {
 	d := &p.dirs
 	if now.Sub(d.last) < idleCheckInterval {
 		return
@@ -63,8 +57,8 @@ func (p *Job) checkDirs(now time.Time, out *transfer.Printer) {
 			dir.Info = info
 			hasChanged = true
 		}
-		if isDir && p.Stay && !d.hasWarned && !info.ModTime().Equal(source.checked) {
-			d.hasWarned = p.warnOfNew(source, out)
+		if isDir && p.Stay && !info.ModTime().Equal(source.checked) {
+			p.follower.markStale()
 			if now.Sub(info.ModTime()).Abs() > mtimeResolution {
 				source.checked = info.ModTime()
 			}
@@ -76,23 +70,4 @@ func (p *Job) checkDirs(now time.Time, out *transfer.Printer) {
 	if hasChanged {
 		hooks.Of(p.content).PublishDirs(p.Groups, d.published)
 	}
-}
-
-// warnOfNew warns if a directory has a new entry that a restart would publish, and reports whether it has.
-func (p *Job) warnOfNew(dir *dirSource, out *transfer.Printer) bool {
-	entries, _ := os.ReadDir(dir.at) // an unreadable directory has no new entries to report
-	for _, entry := range entries {
-		if _, isKnown := slices.BinarySearch(dir.names, entry.Name()); isKnown {
-			continue
-		}
-		e := dir.child(entry.Name())
-		if _, isSkipped := e.from.skips(e.rel, entry.IsDir()); !isSkipped {
-			out.Clear()
-			_ = out.Flush() // the printer retains the error
-			fmt.Fprintf(p.Stderr, "%s is new and will not be sent: --stay watches only the files that existed when publish started. "+
-				"Restart publish, pass --mirror, or serve the whole directory with zyre filemq server.\n", console.Escape(e.at))
-			return true
-		}
-	}
-	return false
 }

@@ -10,10 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -58,33 +55,6 @@ func TestSkippedFileListIsTruncatedAndEscaped(t *testing.T) {
 	}
 	if !strings.Contains(log.String(), "file=.999 ") || left.failure() == nil {
 		t.Errorf("the log lacks the last name, or nothing has failed: %v", left.failure())
-	}
-}
-
-func TestNewNamesAreReportedOnce(t *testing.T) {
-	dir := t.TempDir()
-	hosttest.WriteFile(t, filepath.Join(dir, "a.jpg"), "old")
-	hosttest.WriteFile(t, filepath.Join(dir, "2026", "c.jpg"), "old")
-	var said strings.Builder
-	p := Job{Stay: true, Stderr: &said}
-	if err := p.collectFiles([]string{dir}); err != nil {
-		t.Fatal(err)
-	}
-	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	now := time.Now()
-	for _, step := range []struct {
-		name  string
-		lines int
-	}{{"a.jpg", 0}, {".swap", 0}, {"b.jpg~", 0}, {"2027/d.jpg", 1}, {"e.jpg", 1}} {
-		hosttest.WriteFile(t, filepath.Join(dir, step.name), "new")
-		p.dirs.last = time.Time{}
-		for i := range p.dirs.sources {
-			p.dirs.sources[i].checked = time.Time{} // the clock of the file system may not have moved
-		}
-		p.checkDirs(now, out)
-		if strings.Count(said.String(), "\n") != step.lines {
-			t.Errorf("after %s: %q", step.name, &said)
-		}
 	}
 }
 

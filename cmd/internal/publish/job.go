@@ -67,6 +67,7 @@ type Job struct {
 	links      keptLinks
 	admitted   admissions
 	dirs       listedDirs
+	follower   follower         // used only with Stay
 	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
@@ -107,7 +108,7 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 	p.node = node
 	plan := rollout.Plan{
 		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
-		Reinstall: p.Reinstall,
+		Reinstall: p.Reinstall, IsRenamed: p.follower.isRenamed,
 	}
 	p.tracker, err = rollout.NewTracker(ctx, m, plan)
 	if err != nil {
@@ -115,6 +116,10 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 	}
 	opt := p.contentOptions(node)
 	p.tracker.Watch(&opt)
+	if p.Stay {
+		p.startFollowing(&opt)
+		defer p.follower.unlinks.close()
+	}
 	return p.withPublisher(ctx, m, opt, out, func(ctx context.Context, publisher *rollout.Publisher, events <-chan content.Event) error {
 		c := p.content
 		stopHolding := p.holdEvents(events)
@@ -165,14 +170,7 @@ func (p *Job) withPublisher(ctx context.Context, m *service.Mesh, opt content.Op
 		Resumes: p.Resumes, Expect: p.Expect,
 	}
 	if p.Stay && !p.Mirror { // The ledger need not recognize the files of a mirror, because each round is a new publication.
-		how.Sources = map[string]string{}
-		for _, f := range p.files {
-			source, err := filepath.Abs(p.absolute(f.path))
-			if err != nil {
-				return err
-			}
-			how.Sources[f.name] = source
-		}
+		how.SourceOf = p.sourceOf
 	}
 	return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		p.content = c
@@ -184,6 +182,13 @@ func (p *Job) withPublisher(ctx context.Context, m *service.Mesh, opt content.Op
 		out.LabelOf = publisher.LabelOf
 		return work(ctx, publisher, events)
 	})
+}
+
+// sourceOf implements rollout.Publishing.SourceOf.
+func (p *Job) sourceOf(name string) (path string, isRenamed bool) {
+	f, _ := p.admitted.get(name)               // Each file is admitted before it is published.
+	path, _ = filepath.Abs(p.absolute(f.path)) // Publishing it has needed the same.
+	return path, p.follower.isRenamed(name)
 }
 
 // The intervals between progress checks: during transfers, and while idle.
@@ -295,7 +300,8 @@ func (p *Job) scan(node *zyre.Node, s *publicationState, st *content.Stats, even
 	if p.Stay && !s.connecting {
 		p.listUnselected(out)
 	}
-	p.checkDirs(time.Now(), out)
+	p.checkDirs(time.Now())
+	p.followRenames(time.Now(), out)
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {
 			return err

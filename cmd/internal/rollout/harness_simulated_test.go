@@ -193,8 +193,9 @@ type publisher struct {
 	content *content.Content
 	tracker *Tracker
 	numbers *Publisher
-	how     Publishing    // for the next start
-	quiet   time.Duration // likewise
+	how     Publishing        // for the next start
+	quiet   time.Duration     // likewise
+	sources map[string]string // the path of each name in a standing offer
 	events  chan content.Event
 	news    []Report
 }
@@ -204,7 +205,8 @@ func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 	p.order = NumbersGroup
 	p.how = Publishing{Stay: plan.Stay, Role: plan.Role}
 	if plan.Stay {
-		p.how.Sources = map[string]string{"fw": "/fw"}
+		p.how.SourceOf = func(name string) (string, bool) { return p.sources[name], false }
+		p.sources = map[string]string{"fw": "/fw"}
 	}
 	role := AsksCommands
 	if len(plan.Expect) > 0 {

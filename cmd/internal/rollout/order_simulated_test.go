@@ -233,7 +233,7 @@ func TestVersion1OfTheLedgerAndTheRecordsStillOpens(t *testing.T) {
 		lamp.start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
 		check.NoError(t, os.CopyFS(gw.how.Dir, os.DirFS("testdata/ordered-1/config")))
-		gw.how.Sources["fw"] = "/mnt/fw"
+		gw.sources["fw"] = "/mnt/fw"
 		gw.publish(t, "fw", "v2")
 		gw.expectVerdicts(t, "FAILED lamp fw: the command ended with exit code 1")
 		gw.Stop()

@@ -42,10 +42,11 @@ type Publishing struct {
 	Label     string   // names the files' version for people; may be empty
 	// LabelIsVersion restricts Label to the first content of each file, so that it cannot misname a later one.
 	LabelIsVersion bool
-	// Sources maps each name of a standing offer to the absolute path of its file.
-	Sources map[string]string
-	Dir     string       // contains the ledger; the default is in the user's configuration directory
-	Logger  *slog.Logger // may be nil
+	// SourceOf returns the absolute path of a file in a standing offer, and whether a rename has added its name during
+	// this run. It may be nil, and must not block.
+	SourceOf func(name string) (path string, isRenamed bool)
+	Dir      string       // contains the ledger; the default is in the user's configuration directory
+	Logger   *slog.Logger // may be nil
 }
 
 // Publisher assigns a publication number to each published file, and provides it to receivers. The
@@ -76,7 +77,7 @@ type Publisher struct {
 	round        *engine.Offer                // guarded by mu; see IssueRound
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
-	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
+	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots with a source that this process has published
 	standing     []byte                       // guarded by mu; a StandingOffer as JSON, or nil until it is known
 	changed      clock.Signal                 // guarded by mu; for standing
 }
@@ -142,10 +143,14 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	p.mu.Lock()
 	for _, f := range files {
 		if next[f] = p.publications[f]; next[f] == nil {
-			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
+			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role}
+			isRenamed := false
+			if p.SourceOf != nil {
+				slot.Source, isRenamed = p.SourceOf(f.Name)
+			}
 			isExplicit := !p.Stay || p.Force || (p.Resumes && !p.wasOffered[slot])
 			requests = append(requests, engine.OrderRequest{
-				Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, IsLive: p.wasOffered[slot], Label: p.requestedLabel(f),
+				Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, IsLive: p.wasOffered[slot] || isRenamed, Label: p.requestedLabel(f),
 			})
 			if slot.Source != "" {
 				p.wasOffered[slot] = true

@@ -91,8 +91,17 @@ func (t *Tracker) describeOffer() {
 		return
 	}
 	p := t.publisher
-	listed := t.stored.files[:min(len(t.stored.files), MaxSnapshotFiles)]
-	o := StandingOffer{Files: p.targets(listed), Omitted: len(listed) < len(t.stored.files), Role: t.plan.Role}
+	var files []engine.File // up to one more than fit
+	for _, f := range t.stored.files {
+		if len(files) > MaxSnapshotFiles {
+			break
+		}
+		if t.plan.IsRenamed == nil || !t.plan.IsRenamed(f.Name) { // A device with a command would stay behind.
+			files = append(files, f)
+		}
+	}
+	listed := files[:min(len(files), MaxSnapshotFiles)]
+	o := StandingOffer{Files: p.targets(listed), Omitted: len(listed) < len(files), Role: t.plan.Role}
 	if len(o.Files) < len(listed) {
 		return // A file has changed, and setFiles follows.
 	}

@@ -34,6 +34,8 @@ type Plan struct {
 
 	Batch, MaxFailures int  // see engine.TallyConfig
 	Reinstall          bool // likewise
+
+	IsRenamed func(name string) bool // likewise; recorders do not learn of such files either
 }
 
 // Tracker collects the results of the published files from the expected devices or, if there are none, from all
@@ -76,6 +78,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
 		Reinstall: plan.Reinstall, QuietTime: waitrule.QuietTime, MemberName: t.memberName, Transfer: t.transfer,
+		IsRenamed: plan.IsRenamed,
 	})
 	err := t.resolveDevices()
 	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)

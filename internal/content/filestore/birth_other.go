@@ -2,5 +2,5 @@
 
 package filestore
 
-// birthTime returns 0, so only its inode identifies a directory.
-func birthTime(string) int64 { return 0 }
+// BirthTime returns 0, so only its inode identifies an entry.
+func BirthTime(string) int64 { return 0 }

@@ -47,7 +47,7 @@ func (s *Store) dirID(dir string) string {
 	if err != nil || !info.IsDir() {
 		return ""
 	}
-	return fmt.Sprintf("%d-%d", stampOf(info).inode, birthTime(s.pathOf(dir)))
+	return fmt.Sprintf("%d-%d", stampOf(info).inode, BirthTime(s.pathOf(dir)))
 }
 
 // mayBeTop reports whether a directory may be the top of a received tree: it is directly in the inbox, or in

@@ -64,6 +64,7 @@ type Watch struct {
 // Changes are what a watch has collected.
 type Changes struct {
 	Names       map[string]bool // changed files and directories; true if the name was removed or renamed
+	Removed     []string        // some of the names that were removed, and not renamed
 	directories map[string]bool // watched directories that were removed
 	All         bool            // there are too many names, so everything has to be scanned
 	// Stale means that a directory was renamed, or may have been. The system keeps watching it and
@@ -166,6 +167,9 @@ func (w *Watch) take(ev fsnotify.Event) {
 		delete(w.directories, name)
 		c.directories[name] = true
 		c.Stale = c.Stale || ev.Has(fsnotify.Rename)
+	}
+	if ev.Has(fsnotify.Remove) && len(c.Removed) < maxDirty {
+		c.Removed = append(c.Removed, name)
 	}
 	if len(c.Names) < maxDirty {
 		c.Names[name] = c.Names[name] || left

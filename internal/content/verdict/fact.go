@@ -62,6 +62,9 @@ type Options struct {
 	// MaySend, if not nil, reports whether a file may be sent or announced to a client. If not, the subscription pauses
 	// at that file, and asks again at each Tick. An empty path asks whether the client may count as behind.
 	MaySend func(client string, key curve.Key, path, sha256 string) bool
+	// Defers, if not nil, reports whether a change of the kind Published or Withdrawn must wait for one client. Later
+	// changes overtake it, and the server asks again at each Tick. It must not block or call the server.
+	Defers func(change Fact) bool
 	// Resumes, if it is not empty, makes a Tick ask only for the clients with these names.
 	Resumes []string
 	// KeepsCopies makes a server send no deletions.

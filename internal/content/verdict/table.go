@@ -164,6 +164,21 @@ func (t *Table) IsPublished(name Name) bool { return t.files[name] != nil }
 // HasCopy reports whether a receiver has the published version of a file.
 func (t *Table) HasCopy(name Name) bool { return t.IsPublished(name) && t.files[name].copies > 0 }
 
+// Version returns the published version of a file. Its digest is empty if there is none.
+func (t *Table) Version(name Name) File {
+	version := File{Group: name.Group, Name: name.Name}
+	if f := t.files[name]; f != nil {
+		version.SHA256 = hex.EncodeToString(f.sha256[:])
+	}
+	return version
+}
+
+// HasArrived reports whether the client of a connection has the published version of a file.
+func (t *Table) HasArrived(conn Conn, name Name) bool {
+	c, f := t.conns[conn], t.files[name]
+	return c != nil && c.row != nil && f != nil && c.row.state(f, f.revision).HasArrived()
+}
+
 // find returns the row of a node and the column of a file, if it has that digest.
 func (t *Table) find(id Identity, version File) (r *row, f *file, ok bool) {
 	r = t.rows[rowID{Identity: id}]

@@ -24,6 +24,9 @@ type TallyConfig struct {
 	MemberName func(curve.Key) string
 	// Transfer returns what the table of results knows of a file at a peer. It must not block.
 	Transfer func(Identity, File) Result
+	// IsRenamed reports whether only a rename has published a name. Receivers with a command do not get such files.
+	// It may be nil, and must not block.
+	IsRenamed func(name string) bool
 }
 
 // Identity identifies a peer. The ID alone does not, because another key may claim it later.
@@ -148,6 +151,14 @@ func (e *Tally) SetFiles(files []File) {
 	}
 }
 
+// filesFor returns the files that a receiver would get if it were in all groups.
+func (e *Tally) filesFor(r *receiver) []File {
+	if r.peer.Kind != Runs || e.cfg.IsRenamed == nil {
+		return e.files
+	}
+	return slices.DeleteFunc(slices.Clone(e.files), func(f File) bool { return e.cfg.IsRenamed(f.Name) })
+}
+
 // IsCurrent reports whether the files are known, and Look has applied them to all receivers.
 func (e *Tally) IsCurrent() bool {
 	return e.files != nil && !slices.ContainsFunc(e.receivers, func(r *receiver) bool { return r.version != e.version })
@@ -262,7 +273,7 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 	if r.version != e.version || mayJoinGroup {
 		e.stopPoll(r)
 		r.version = e.version
-		r.assign(e.files)
+		r.assign(e.filesFor(r))
 	}
 	awaitsTurn := e.isBatched() && !r.holdsTurn
 	if !isOnline || awaitsTurn || isLeftOut {

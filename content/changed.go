@@ -28,6 +28,7 @@ func (b *inbox) rule() fileguard.Rule {
 func (b *inbox) terms(name string) fileguard.Terms {
 	return fileguard.Terms{
 		Owner: b.rights.c.treeOwnerOf(b.sender), Receipts: b.senders.Receipts, BeforeRename: b.beforeRename, MarkOf: b.mirror.Mark,
+		Audience:    b.audience(),
 		Permit:      func() error { return b.rights.check(name) },
 		MayBeSecret: b.owns, // The sender can open its copies again.
 		Run:         b.rights.peer.ID.String() + b.rights.peer.Endpoint, MayBeOutdated: b.isQuery,

@@ -76,3 +76,10 @@ func InboxForClaim(c *Content, origin string, force bool) filemq.Store {
 func OwnerOf(c *Content, origin, name string) tree.Owner {
 	return InboxForClaim(c, origin, false).(*inbox).rights.owner(name)
 }
+
+// InboxForSender is like InboxForClaim. isPrivate selects the view for the files that are sent only to c.
+func InboxForSender(c *Content, origin string, force, isPrivate bool) filemq.Store {
+	in := InboxForClaim(c, origin, force).(*inbox)
+	in.isPrivate = isPrivate
+	return in
+}

@@ -63,7 +63,7 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	if err := c.awaitGate(ctx); err != nil {
 		return err
 	}
-	arrival := b.rights.arrival(hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit})
+	arrival := b.rights.arrival(hooks.Arrival{File: hooks.File{SHA256: digest.String()}, IsCommit: isCommit, IsPublic: b.isPublic()})
 	arrival.File.Group, arrival.File.Name = splitPath(name)
 	policy := c.guard.Policy()
 	if err := c.gate.Admit(ctx, arrival); err != nil {

@@ -71,7 +71,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	var names []string
 	for _, e := range st.Entries {
 		path, ok := b.localName(e.Path)
-		if !ok || e.Deleted || !b.owns(e.Path) {
+		if !ok || e.Deleted || !b.owns(e.Path) || !b.mayList(e.Path) {
 			continue
 		}
 		if b.senders.Missing(e.Path) { // The store may not have noticed that yet.
@@ -113,10 +113,11 @@ func (b *inbox) candidates(ctx context.Context) (st filemq.State, err error) {
 
 // Partials implements filemq.Store.
 func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
+	_ = b.rights.identify(ctx) // as in Snapshot
 	all, err := b.Store.Partials(ctx)
 	kept := all[:0]
 	for _, p := range all {
-		if path, ok := b.localName(p.Entry.Path); ok && b.rights.mayKnow(p.Entry.Path) {
+		if path, ok := b.localName(p.Entry.Path); ok && b.rights.mayKnow(p.Entry.Path) && b.mayListPartial(p.Entry.Path) {
 			p.Entry.Path = path
 			kept = append(kept, p)
 		}

@@ -73,6 +73,7 @@ func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq
 		}
 		i, isThere := slices.BinarySearchFunc(entries, path, comparePath)
 		switch {
+		case !isThere && !b.mayListPartial(name):
 		case !isThere:
 			entries = order.Insert(entries, i, filemq.Entry{Path: path})
 		case entries[i].SHA256 != next:

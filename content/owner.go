@@ -85,9 +85,9 @@ func (b *inbox) takesOver(name string) bool {
 	return b.rights.claim().Force && !b.rights.c.gate.hasCommand() && b.rights.owner(name) == tree.Yielded
 }
 
-// receiptFor returns a receipt with only a name and the identity of the sender.
+// receiptFor returns a receipt with only a name, the identity of the sender, and whether its files are public.
 func (b *inbox) receiptFor(name string) fileguard.Receipt {
-	r := fileguard.Receipt{Name: name, Sender: b.sender}
+	r := fileguard.Receipt{Name: name, Sender: b.sender, IsPublic: b.isPublic()}
 	if !b.senders.secure {
 		r.Origin = cmp.Or(b.rights.claim().Origin, fileguard.UnknownSender)
 	}

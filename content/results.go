@@ -98,7 +98,7 @@ func (v inboxView) Receipt(f hooks.File) hooks.Receipt {
 }
 
 func receiptOf(stored fileguard.Receipt) hooks.Receipt {
-	r := hooks.Receipt{SHA256: stored.SHA256}
+	r := hooks.Receipt{SHA256: stored.SHA256, Origin: stored.From().Origin, IsPublic: stored.IsPublic, IsInherited: stored.IsInherited}
 	r.Group, r.Name = splitPath(stored.Name)
 	kind, sender, _ := strings.Cut(stored.Sender, " ")
 	if kind == "key" {

@@ -172,6 +172,7 @@ type Arrival struct {
 	Key      curve.Key // zero without security
 	Groups   []string  // the groups that the peer has joined; must not be modified
 	IsCommit bool      // the file is complete
+	IsPublic bool      // it is published to all peers or a group, and does not come by an offer or a mirror
 	// Publication is the offer for all files in the round of a mirror, as JSON. It is nil for other senders.
 	Publication []byte
 }
@@ -191,6 +192,9 @@ type Receipt struct {
 	File
 	Key  curve.Key // the sender's public key; zero without security
 	Peer string    // name of the sender; only set without security
+	// These are the fields of fileguard.Receipt.
+	Origin                string
+	IsPublic, IsInherited bool
 }
 
 // Inbox reports what a node has received. Its methods are safe for concurrent use.
@@ -222,6 +226,8 @@ type Inbox interface {
 	Allows(from zre.ID, r Receipt) error
 	// Shows reports whether a peer would be allowed to publish f, or some file if f has no name. It logs no denial.
 	Shows(to zre.ID, key curve.Key, f File) bool
+	// MarkPublic sets Receipt.IsPublic, if the receipt for the path of f has that digest.
+	MarkPublic(f File) (hasChanged bool)
 	// Adopt offers top directories to the first sender that mirrors most of the files of each. An adoption is repeated only after a call
 	// without its name. report is called for each directory that a sender gets. Call it at most once, before the first mirror.
 	Adopt(names []string, report func(name, sender string)) error

@@ -34,10 +34,13 @@ A recorder also learns the standing offers (zyre publish --stay). --all then
 shows a device as behind if it lacks an offered version or has fallen back, and
 names the offers that have stopped or are gone.
 
-You see only the files that you are allowed to publish to a receiver. Chats and
-other programs are listed without files. The exit code is 1 if there is neither
-a receiver nor a recorder, if a receiver that is online does not answer, or if
-none of the recorders does.`
+You see only the files that you are allowed to publish to a receiver. Files that
+somebody else has sent with --to or --mirror are only counted, unless the
+receiver has a command, or a rule of the roster lets you publish their names.
+Chats and other programs are listed without files.
+
+The exit code is 1 if there is neither a receiver nor a recorder, if a receiver
+that is online does not answer, or if none of the recorders does.`
 
 // NewCommand returns the command "inventory".
 func NewCommand() *cobra.Command {
@@ -48,6 +51,8 @@ func NewCommand() *cobra.Command {
 		Use:   "inventory",
 		Short: "List the files that each receiver has",
 		Long:  inventoryHelp,
+		// Receivers name a private file only to the key that has sent it.
+		Annotations: map[string]string{cli.PublishesFiles: ""},
 		Example: `  zyre inventory
   zyre inventory --all --summary
   zyre inventory --all --json

@@ -39,7 +39,10 @@ type device struct {
 	Peer    string `json:"peer,omitempty"`
 	Command bool   `json:"command"`
 	Files   []file `json:"files"`
-	Hidden  int    `json:"hidden,omitempty"`
+	Hidden  int    `json:"hidden,omitempty"` // number of files that are not named, including Private
+	// Private is the number of files that others have sent by --to or a mirror, and PrivateFailed how many of those have failed.
+	Private       int `json:"private,omitempty"`
+	PrivateFailed int `json:"private_failed,omitempty"`
 	// Running is from "zyre receive --version-file". It is empty if it is unknown or hidden.
 	Running string `json:"running,omitempty"`
 	// Unknown is why the device may have failures that Files does not show.
@@ -171,13 +174,20 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 		d.Error = "cannot list its files: " + console.WithoutPackages(cmp.Or(context.Cause(ctx), err).Error())
 	}
 	d.answer = inventory
-	d.Hidden = inventory.Hidden
+	d.addUnnamed(&inventory)
 	d.Running = inventory.Running
 	d.Unknown = unknownInInventory(&inventory)
 	for _, item := range inventory.Files {
 		d.Files = append(d.Files, fileOf(&item))
 	}
 	return d
+}
+
+// addUnnamed counts the files that an inventory does not name.
+func (d *device) addUnnamed(i *rollout.Inventory) {
+	d.Hidden += i.Hidden - i.PrivateFailed + i.Private
+	d.Private += i.Private
+	d.PrivateFailed += i.PrivateFailed
 }
 
 func fileOf(item *engine.Item) file {
@@ -233,17 +243,22 @@ func (d *device) print(out *console.Printer) {
 			out.Linef("  %s", console.Escape(f.row(last, "last successful install", "")))
 		}
 	}
-	switch {
+	if d.PrivateFailed > 0 {
+		out.Linef("  %s, of which %d failed", console.Count(d.Private, "private file"), d.PrivateFailed)
+	} else if d.Private > 0 {
+		out.Linef("  %s", console.Count(d.Private, "private file"))
+	}
+	switch denied := d.Hidden - d.Private; {
 	case d.Missing && d.Unsupported:
 		out.Linef("  version unknown: %s", UnknownRelease.Explain())
 	case d.Missing && !d.Recorded:
 	case d.Error != "" && !d.Missing:
 		out.Linef("  %s", console.Escape(d.Error))
-	case d.Hidden == 1:
+	case denied == 1:
 		out.Linef("  1 file hidden: you are not allowed to publish it to this receiver")
-	case d.Hidden > 1:
-		out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", d.Hidden)
-	case len(d.Files) == 0 && d.Omitted == 0:
+	case denied > 1:
+		out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", denied)
+	case len(d.Files) == 0 && d.Omitted == 0 && d.Private == 0:
 		out.Linef("  no files")
 	}
 	if d.Omitted > 0 {

@@ -92,7 +92,7 @@ func (d *device) addRecord(entry *Entry) {
 	for _, inbox := range entry.Inboxes {
 		d.Command = d.Command || inbox.Command
 		d.Running = joinVersions(d.Running, inbox.Running)
-		d.Hidden += inbox.Hidden
+		d.addUnnamed(&inbox.Inventory)
 		d.Omitted += inbox.Omitted
 		for i := range inbox.Files {
 			d.Files = append(d.Files, fileOf(&inbox.Files[i]))

@@ -169,6 +169,9 @@ func rowOf(receivers []*device) summaryRow {
 	for _, d := range receivers {
 		row.Running = joinVersions(row.Running, d.Running)
 		row.addDevice(d)
+		if d.PrivateFailed > 0 {
+			row.raise(statusFailed, console.Count(d.PrivateFailed, "private file")+" could not be stored")
+		}
 		for i := range d.Files {
 			f := &d.Files[i]
 			row.addFile(f, d.Command)

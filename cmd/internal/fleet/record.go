@@ -67,9 +67,10 @@ type Entry struct {
 	doubt Unknown // set by Fetch
 }
 
-// Failures returns the number of listed files that have failed.
+// Failures returns the number of listed and private files that have failed.
 func (e *Entry) Failures() (n int) {
 	for _, inbox := range e.Inboxes {
+		n += inbox.PrivateFailed
 		for i := range inbox.Files {
 			if inbox.Files[i].HasFailed() {
 				n++

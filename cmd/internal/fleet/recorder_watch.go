@@ -172,6 +172,8 @@ func (r *Recorder) record(s *session, body []byte) error {
 		return fmt.Errorf("malformed response: %w", err)
 	}
 	snapshot.Hidden = min(max(snapshot.Hidden, 0), maxCount)
+	snapshot.Private = min(max(snapshot.Private, 0), maxCount)
+	snapshot.PrivateFailed = min(max(snapshot.PrivateFailed, 0), snapshot.Hidden)
 	snapshot.Omitted = min(max(snapshot.Omitted, 0), maxCount)
 	if len(snapshot.Fit()) > rollout.MaxSnapshot { // Escaping can make text longer than it arrived.
 		return errResponseSize

@@ -52,7 +52,7 @@ func (u Unknown) Explain() string {
 // unknownInInventory returns why an inventory may not show all failures.
 func unknownInInventory(i *rollout.Inventory) Unknown {
 	switch {
-	case i.Hidden > 0:
+	case i.Hidden > i.PrivateFailed:
 		return UnknownHidden
 	case i.HasUnlisted:
 		return UnknownLimit

@@ -236,12 +236,12 @@ func (a *applier) removeOne(ctx context.Context, r tree.Removal) {
 		a.noteRemoved(r)
 	case errors.Is(err, fileguard.ErrChanged) || errors.Is(err, syscall.EXDEV): // No retry would remove it.
 		a.hold(r.Name)
-		if r.Owner == tree.Own {
+		if a.policy.MayName(r.Local) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			a.summary.warn("keeping %s, which the source lacks, because the copy was modified, or cannot be moved aside", a.Top, []string{r.Name})
 		}
-	case r.Owner == tree.Own:
+	case a.policy.MayName(r.Local):
 		a.keep(r.Name)
 		a.end(&r.Entry, err)
 	default:

@@ -16,10 +16,13 @@ import (
 func (r *Round) describe(plan *tree.Plan) {
 	var unmounted, kept, users, needed []string
 	for _, l := range plan.Needed {
-		needed = append(needed, l.Name)
+		if r.policy.MayName(l) {
+			needed = append(needed, l.Name)
+		}
 	}
 	for _, l := range plan.Extra {
 		switch {
+		case l.Owner == tree.Own && !r.policy.MayName(l):
 		case l.IsStranded():
 			unmounted = append(unmounted, l.Name)
 		case l.Kind == tree.Dir:

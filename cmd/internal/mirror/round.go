@@ -142,6 +142,7 @@ func (r *Round) setPolicy() {
 	r.policy = t.Policy
 	r.policy.TakesOver = r.Force
 	r.policy.ModeOf = t.ModeOf
+	r.policy.SeesPrivate = func(name string) bool { return t.Keeper.SeesPrivate(t.Name(name)) }
 	r.policy.IsDue = func(string) bool { return true }
 	excludes := r.Excludes.Cover
 	if r.IsCheck { // Otherwise, repeated checks could spell out the names of the user's files.

@@ -238,7 +238,7 @@ func (r *renames) move(f *followedFile, to listedFile, publish func(publishedFil
 	return err
 }
 
-// arrivingFiles returns the files with that fate. Only the goroutine that calls compare may read their names.
+// arrivingFiles returns the files with that fate. Only the goroutine that calls compare and move may read their names.
 func (r *renames) arrivingFiles() []*followedFile {
 	r.mu.Lock()
 	defer r.mu.Unlock()

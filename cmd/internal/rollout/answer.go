@@ -30,7 +30,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 		return r.serveSnapshot(ctx, call, req.Known)
 	}
 	if req.Inventory {
-		return r.serveInventory(ctx, call)
+		return r.serveInventory(ctx, call, req.Origin)
 	}
 	updated := make(chan struct{}, 1)
 	q, err := r.openQuery(call, req, updated)
@@ -79,13 +79,14 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 	if i := slices.IndexFunc(req.Offers, func(o *engine.Offer) bool { return o != nil }); i >= 0 {
 		r.noteClaim(call.Caller, req.Offers[i].Claim)
 	}
+	sender.Privacy = r.privacyOf(call.Caller, true)
 	asked := make([]engine.Asked, len(req.Files))
 	for i, file := range req.Files {
 		asked[i].File = file
 		if err := r.inbox.Expects(call.Caller, call.CallerKey, file); err != nil {
 			asked[i].Declined = console.WithoutPackages(err.Error())
 			if req.Expected {
-				r.refuse(call, file, asked[i].Declined)
+				r.refuse(call, file, sender.Privacy, asked[i].Declined)
 			}
 		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, file) {
 			asked[i].Offer = req.Offers[i]
@@ -100,6 +101,9 @@ func (r *Receiver) openQuery(call *service.Request, req Request, updated chan st
 			r.updated[q] = updated
 		}
 	})
+	if err == nil && sender.Privacy == engine.Public {
+		r.notePublic(call.Caller, asked)
+	}
 	return q, err
 }
 

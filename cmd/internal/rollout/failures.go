@@ -19,16 +19,16 @@ import (
 
 // refuse adds a failure to the inventory, unless the rules forbid the caller to publish that name.
 // Otherwise, any member could raise an alert about any device.
-func (r *Receiver) refuse(call *service.Request, f engine.File, reason string) {
+func (r *Receiver) refuse(call *service.Request, f engine.File, privacy engine.Privacy, reason string) {
 	isValid := len(f.SHA256) <= len(engine.NoContent) && len(f.Group)+len(f.Name) <= maxRefusedName
 	if !isValid || !hooks.Guard(r.node).Allows(call.CallerKey, access.Publish, f.Name) {
 		return
 	}
 	switch err := r.inbox.Expects(call.Caller, call.CallerKey, f); {
 	case err == nil:
-		r.apply(func() { r.engine.Refuse(f, reason) })
+		r.apply(func() { r.engine.Refuse(f, privacy, reason) })
 	case !errors.Is(err, zyre.ErrUnknownPeer): // a caller that has left is told of no failure
-		r.apply(func() { r.engine.Decline(f, reason) })
+		r.apply(func() { r.engine.Decline(f, privacy, reason) })
 	}
 }
 
@@ -47,7 +47,7 @@ func (r *Receiver) NoteOffer(call *service.Request, refusal string) {
 		r.apply(func() { r.engine.Confirm(file) })
 		return
 	}
-	r.refuse(call, file, refusal)
+	r.refuse(call, file, r.privateTo(call.Caller, call.CallerKey), refusal)
 	r.persistOrWarn()
 }
 
@@ -62,7 +62,7 @@ func (r *Receiver) noteDirs(call *service.Request, names []struct{ Name string }
 		if refusal == "" {
 			r.apply(func() { r.engine.Confirm(file) })
 		} else if strings.Contains(refusal, strconv.Quote(file.Name)) || len(names) == 1 {
-			r.refuse(call, file, refusal)
+			r.refuse(call, file, r.privacyOf(call.Caller, true), refusal)
 		}
 	}
 }
@@ -74,7 +74,8 @@ func (r *Receiver) noteTakenName(ev *content.Event) {
 	sender, _ := r.node.Peer(ev.Peer) // If it has left, it may publish nothing.
 	isFile := !ev.File.Deleted && !ev.File.SHA256.IsZero()
 	if isFile && r.inbox.Shows(ev.Peer, console.KeyOf(r.node, sender.Headers), file) && !r.inbox.MayReplace(ev.Peer, file) {
-		r.apply(func() { r.engine.Refuse(file, console.WithoutPackages(ev.Reason)) })
+		privacy := r.privacyOf(ev.Peer, false)
+		r.apply(func() { r.engine.Refuse(file, privacy, console.WithoutPackages(ev.Reason)) })
 	}
 }
 
@@ -82,23 +83,18 @@ func (r *Receiver) noteTakenName(ev *content.Event) {
 func (r *Receiver) list() (l engine.Listing) {
 	var delivered []engine.Item
 	for _, receipt := range r.inbox.Receipts() {
-		r.apply(func() { delivered = append(delivered, r.engine.Describe(receipt.File)) })
+		var item engine.Item
+		r.apply(func() { item = r.engine.Describe(receipt.File) })
+		switch {
+		case receipt.IsPublic:
+			item.Privacy = engine.Public
+		case !receipt.IsInherited:
+			item.Privacy = engine.PrivateTo(receipt.Key, receipt.Origin)
+		}
+		delivered = append(delivered, item)
 	}
 	r.apply(func() { l = r.engine.List(delivered) })
 	return l
-}
-
-// inventoryOf returns a listing without the files that isShown rejects.
-func inventoryOf(l engine.Listing, isShown func(engine.File) bool) Inventory {
-	all := Inventory{Arriving: l.Arriving, HasUnlisted: l.HasUnlisted}
-	for _, item := range l.Items {
-		if isShown(item.File) {
-			all.Files = append(all.Files, item)
-		} else {
-			all.Hidden++
-		}
-	}
-	return all
 }
 
 // compareItems orders files by name. A version that is not stored follows the one that is.

@@ -22,7 +22,10 @@ func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
 // admit implements hooks.Gate.Admit. It lets a file pass if it is the newest publication.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
-	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
+	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key, Privacy: engine.Public}
+	if !a.IsPublic {
+		from.Privacy = r.privateTo(a.Peer, a.Key)
+	}
 	if a.File.SHA256 == engine.NoContent {
 		return r.admitRemoval(ctx, a, from)
 	}

@@ -25,7 +25,11 @@ var errLongInventory = fmt.Errorf("the receiver has more than %d files", maxInve
 // Inventory lists files of a receiver. Each part of the streamed response has the same form.
 type Inventory struct {
 	Files  []engine.Item `json:"files"`
-	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
+	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there, and PrivateFailed
+	// Private is the number of files that are not named because others have sent them by --to or a mirror, and
+	// PrivateFailed is how many of those have failed.
+	Private       int `json:"private,omitempty"`
+	PrivateFailed int `json:"private_failed,omitempty"`
 	// Running is the version that the device is running, or empty if that is unknown or hidden. It is untrusted text.
 	Running string `json:"running,omitempty"`
 	// Fallback is the result of engine.Trail.Fallback on the device.
@@ -36,15 +40,16 @@ type Inventory struct {
 	IsUnsaved   bool `json:"unsaved,omitempty"`  // it cannot write to its disk, so it may have forgotten failures
 }
 
-// serveInventory lists the files that the caller would be allowed to replace.
-func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
+// serveInventory lists the files that the caller would be allowed to replace, except the private ones of others.
+func (r *Receiver) serveInventory(ctx context.Context, call *service.Request, origin string) ([]byte, error) {
 	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
 	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
 	if !r.listings.add(owner, 1, maxListings) {
 		return nil, service.ErrBusy
 	}
 	defer r.listings.add(owner, -1, maxListings)
-	all := inventoryOf(r.list(), func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) })
+	isShown := func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) }
+	all := r.inventoryFor(r.list(), viewer{key: call.CallerKey, own: engine.PrivateTo(call.CallerKey, origin), isShown: isShown})
 	order.Sort(all.Files, compareItems)
 	for files := range slices.Chunk(all.Files, engine.MaxFiles) {
 		if err := call.Send(ctx, Encode(Inventory{Files: files})); err != nil {
@@ -60,7 +65,12 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 // FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
 // called for each part of the response.
 func FetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, progressed func()) (all Inventory, err error) {
-	for body, err := range m.Stream(ctx, access.ResultsService, Encode(Request{Inventory: true}), OnlyTo(peer)...) {
+	req := Request{Inventory: true}
+	if m.Node().Curve() == nil {
+		ledger, _ := new(ledgerFile).peek() // A user without one has sent no files.
+		req.Origin = ledger.Sender()
+	}
+	for body, err := range m.Stream(ctx, access.ResultsService, Encode(req), OnlyTo(peer)...) {
 		if err != nil {
 			return all, err
 		}
@@ -77,6 +87,8 @@ func FetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, 
 		}
 		all.Files = append(all.Files, piece.Files...)
 		all.Hidden += piece.Hidden
+		all.Private += piece.Private
+		all.PrivateFailed += piece.PrivateFailed
 		all.Arriving = max(all.Arriving, piece.Arriving)
 		all.HasUnlisted = all.HasUnlisted || piece.HasUnlisted
 		all.IsUnsaved = all.IsUnsaved || piece.IsUnsaved

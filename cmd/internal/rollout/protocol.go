@@ -51,6 +51,9 @@ type Request struct {
 	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
 	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the fields above are ignored
 
+	// Origin accompanies Inventory, and identifies a caller without a key as the sender of its private files.
+	Origin string `json:"origin,omitempty"`
+
 	// Attributes is empty, or has the result of hooks.Content.Describe for each file.
 	Attributes []json.RawMessage `json:"attributes,omitempty"`
 

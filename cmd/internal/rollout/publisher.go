@@ -290,6 +290,9 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	if offer == nil {
 		return nil, service.Fail(codeNotFound, "this version is no longer published")
 	}
+	if req.SHA256 == engine.NoContent {
+		offer.Label = "" // It may be the name of a private file, which the caller has not shown that it knows.
+	}
 	return json.Marshal(offer)
 }
 

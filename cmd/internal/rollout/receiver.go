@@ -67,6 +67,8 @@ type Receiver struct {
 	engine  *engine.Queue                   // guarded by mu; see apply
 	updated map[*engine.Query]chan struct{} // guarded by mu; signaled when an open query has updates
 
+	standing map[string]engine.File // guarded by mu; by path, the version that a standing offer has last asked about
+
 	changed clock.Signal // guarded by mu; signals that the inventory may have changed
 
 	unsavedRecords unsaved[engine.Record]       // guarded by mu
@@ -85,13 +87,14 @@ type Receiving struct {
 func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger, how Receiving) (*Receiver, error) {
 	inbox := hooks.Of(c).Inbox
 	r := &Receiver{
-		node:    m.Node(),
-		mesh:    m,
-		content: c,
-		inbox:   inbox,
-		log:     log,
-		engine:  engine.NewQueue(engineInbox{inbox}, command != nil),
-		updated: map[*engine.Query]chan struct{}{},
+		node:     m.Node(),
+		mesh:     m,
+		content:  c,
+		inbox:    inbox,
+		log:      log,
+		engine:   engine.NewQueue(engineInbox{inbox}, command != nil),
+		updated:  map[*engine.Query]chan struct{}{},
+		standing: map[string]engine.File{},
 
 		recorders:   RecorderRule{Guard: hooks.Guard(m.Node())},
 		from:        how.From,

@@ -98,7 +98,7 @@ func (s *Snapshot) Accepts(policy *access.Policy, key curve.Key) bool {
 	return len(s.From) == 0 || slices.ContainsFunc(s.From, func(word string) bool { return policy.HasName(key, word) || policy.HasRole(key, word) })
 }
 
-// ShownTo returns s without the files that the owner of key may not publish there.
+// ShownTo returns s without the files that the owner of key may not publish there, or may not learn of.
 func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
 	isAccepted := s.Accepts(policy, key)
 	all := s.Files
@@ -109,9 +109,12 @@ func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
 		s.Fallback = engine.UpToDate
 	}
 	for _, item := range all {
-		if isAccepted && policy.Allows(key, access.Publish, item.Name) {
+		switch {
+		case item.IsPrivate && !seesPrivate(policy, key, item.Name):
+			s.countPrivate(&item)
+		case isAccepted && policy.Allows(key, access.Publish, item.Name):
 			s.Files = append(s.Files, item)
-		} else {
+		default:
 			s.Hidden++
 		}
 	}
@@ -142,17 +145,26 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	dir, _ := filepath.Abs(r.inbox.Dir()) // at worst, two inboxes replace each other in the record
 	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
 	listing := r.list()
-	s.Inventory = inventoryOf(listing, func(engine.File) bool { return true })
+	recorder := viewer{key: call.CallerKey, isShown: func(engine.File) bool { return true }}
+	s.Inventory = r.inventoryFor(listing, recorder)
 	s.Running, s.Fallback = r.running()
 	s.IsUnsaved = r.persist() != nil
-	whole := *s
+	whole := *s // The number must not depend on the recorder.
+	whole.Inventory = Inventory{
+		Files: slices.Clone(listing.Items), Arriving: len(listing.Arriving), HasUnlisted: listing.HasUnlisted,
+		Running: s.Running, Fallback: s.Fallback, IsUnsaved: s.IsUnsaved,
+	}
+	for i := range whole.Files { // A file that becomes public is a change too.
+		whole.Files[i].IsPrivate = whole.Files[i].Privacy != engine.Public
+	}
 	if content := engine.Tag(string(whole.Fit())); content != r.reports.content {
 		r.reports.content = content
 		r.reports.last.Number++
 	}
 	s.Position = r.reports.last
 	if !hooks.Guard(r.node).Policy().HasRules() {
-		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) })
+		recorder.isShown = func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, f) }
+		shown := r.inventoryFor(listing, recorder)
 		s.Files = shown.Files
 		s.Hidden = shown.Hidden
 		s.Running, s.Fallback = r.runningFor(call)

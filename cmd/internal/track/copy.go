@@ -65,6 +65,7 @@ func (c *trackedCopy) Owner(name string) tree.Owner {
 
 func (*trackedCopy) Refusal(string, bool) error                          { return nil }
 func (*trackedCopy) MayCompare(string) bool                              { return true }
+func (*trackedCopy) SeesPrivate(string) bool                             { return true }
 func (*trackedCopy) IsInstalled(context.Context, fileguard.Receipt) bool { return false }
 func (*trackedCopy) Receipt(name string) fileguard.Receipt               { return fileguard.Receipt{Name: name} }
 

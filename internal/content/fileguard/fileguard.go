@@ -33,6 +33,8 @@ const AnyOwner = "any"
 type Terms struct {
 	// Owner is for whom directories are created, or "" for AnyOwner. Only their owner can make them more accessible.
 	Owner string
+	// Audience is stored with a partial file: see filestore.Store.AudienceOf.
+	Audience string
 	// MarkOf returns the mark that a mirror leaves on a file or directory that it creates.
 	MarkOf func(name string) string
 	// Guard is called before a file is committed or deleted.
@@ -118,8 +120,8 @@ type Partial interface {
 	CommitWith(ctx context.Context, is engine.Entry, terms Terms) (engine.Entry, error)
 }
 
-// Commit commits a file that has arrived from a sender, and adds a receipt to t.Receipts with the Sender and Origin
-// of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
+// Commit commits a file that has arrived from a sender, and adds a receipt to t.Receipts with the Sender, Origin
+// and IsPublic of from. is.Path is its name in the directory. check is a Guard that also returns the digest of the file to replace.
 func (t Terms) Commit(ctx context.Context, p Partial, is engine.Entry, from Receipt,
 	check func(next engine.SHA256, isFree bool) (present engine.SHA256, err error),
 ) (engine.Entry, error) {
@@ -131,6 +133,7 @@ func (t Terms) Commit(ctx context.Context, p Partial, is engine.Entry, from Rece
 			return err
 		}
 		c = &commit{during: Receipt{Name: is.Path, Sender: from.Sender, Origin: from.Origin, SHA256: next.String(), Mirror: t.Mark(is.Path)}}
+		c.during.IsPublic = from.IsPublic
 		if !present.IsZero() {
 			c.during.Before = present.String()
 		}

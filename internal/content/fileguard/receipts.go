@@ -31,6 +31,10 @@ type Receipt struct {
 	Mirror string `json:"mirror,omitempty"`
 	// WasLinked means that the file had other names when it was adopted. They may be the user's.
 	WasLinked bool `json:"linked,omitempty"`
+	// IsPublic means that the file was published to all peers or a group, so that other senders may learn of it.
+	IsPublic bool `json:"public,omitempty"`
+	// IsInherited means that Sender has got the file with another's directory, and has not shown that it knows the file.
+	IsInherited bool `json:"inherited,omitempty"`
 }
 
 // Key implements appendfile.Record.

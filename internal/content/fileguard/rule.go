@@ -115,6 +115,7 @@ func (r Rule) Confirm(ctx context.Context, name string, want engine.SHA256, dige
 // the user gets one without a sender, so that the result of its command survives a restart.
 func (r Rule) keptReceipt(old Receipt, content engine.SHA256) Receipt {
 	next := Receipt{Name: old.Name, Sender: old.Sender, Origin: old.Origin, SHA256: content.String()}
+	next.IsPublic = old.IsPublic && old.SHA256 == next.SHA256
 	isOwn := r.owns(old.Name)
 	switch {
 	case r.Sender == "" && old.Digest().IsZero(): // In a mirror, that would make it a copy.

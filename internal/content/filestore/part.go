@@ -23,6 +23,7 @@ import (
 // their final offsets, and later also a metadata file with the entry and the received ranges.
 type part struct {
 	want       filemq.Entry
+	audience   string        // see Store.AudienceOf
 	have       []filemq.Span // the ranges that have arrived; only set while writer is nil
 	sequential bool          // have is the whole data file: see partMeta
 	writer     *partial      // the open Partial, or nil
@@ -142,6 +143,16 @@ func (s *Store) Partials(context.Context) ([]filemq.Begun, error) {
 	return all, nil
 }
 
+// AudienceOf returns the Terms.Audience of a partial file, which is empty if an earlier release has left it.
+func (s *Store) AudienceOf(name string) (audience string, exists bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if p := s.parts[name]; p != nil {
+		return p.audience, true
+	}
+	return "", false
+}
+
 // Create implements filemq.Store. The error matches filemq.ErrFull if the file exceeds the
 // remaining space.
 func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
@@ -175,7 +186,7 @@ func (s *Store) create(want filemq.Entry, terms *fileguard.Terms, verified bool)
 	if old != nil && old.writer != nil {
 		return nil, fmt.Errorf("dirstore: %q: %w", want.Path, filemq.ErrBusy)
 	}
-	p := &partial{s: s, part: &part{want: want}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumable: verified || isResumable(&want)}
+	p := &partial{s: s, part: &part{want: want, audience: terms.Audience}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumable: verified || isResumable(&want)}
 	p.hash.singleThreaded = fewCPUs && verified && want.SHA256.IsZero() // the sender is hashing too
 	p.data, p.name = partNames(want.Path)
 	flag := os.O_RDWR | os.O_CREATE | nonblock

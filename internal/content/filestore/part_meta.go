@@ -86,7 +86,8 @@ func (p *partial) saveMeta() error {
 	p.exists = true
 	var b []byte
 	if !p.hasEntry {
-		b = appendfile.AppendFrame(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
+		r := &record{entry: p.part.want, at: fileState{link: p.part.audience}} // A part has no link, so that field is free.
+		b = appendfile.AppendFrame(b, func(b []byte) []byte { return appendRecord(b, r) })
 	}
 	if p.sequential {
 		p.unsaved = []filemq.Span{sequentialMark}
@@ -125,7 +126,7 @@ func (f directory) readMeta(name string) *part {
 	if !ok || rec.entry.Deleted {
 		return nil
 	}
-	p := &part{want: rec.entry}
+	p := &part{want: rec.entry, audience: rec.at.link}
 	for {
 		if buf, err = appendfile.ReadFrame(r, buf, maxFrame); err != nil {
 			return p

@@ -28,6 +28,8 @@ type Keeper interface {
 	Refusal(name string, isDir bool) error
 	// MayCompare reports whether the sender may learn if a file that is not its own has some content.
 	MayCompare(name string) bool
+	// SeesPrivate reports whether the sender may learn of a private file that another sender has delivered.
+	SeesPrivate(name string) bool
 	// IsInstalled reports whether an install command has succeeded for a file.
 	IsInstalled(ctx context.Context, r fileguard.Receipt) bool
 	// Receipt returns a receipt with only a name and the sender.

@@ -38,6 +38,7 @@ func (t *Tree) HandOver(taken []*tree.Local, local []tree.Local, adopts bool) er
 			r := t.Keeper.Receipt(name)
 			r.SHA256 = filemq.SHA256(l.Digest).String()
 			r.WasLinked = t.Receipts.HasHardLinks(name)
+			r.IsInherited = l.IsInherited
 			receipts = append(receipts, r)
 			names = append(names, name)
 		}

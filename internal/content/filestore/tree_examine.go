@@ -222,6 +222,7 @@ func (x *examination) setDigest(l *tree.Local, digest filemq.SHA256) {
 	}
 	r := x.Receipts.Get(x.Name(l.Name))
 	l.IsModified = digest.IsZero() || !r.Covers(digest)
+	l.IsInherited = r.IsInherited
 	l.WasLink = l.IsModified && treeentry.IsLink(r.Digest())
 	x.setMark(l, r.Mirror)
 	switch isSurplus := x.WasSeen != nil && x.source.Get(l.Name) == nil; {

@@ -27,10 +27,11 @@ const (
 // A name may be listed more than once, and then its first kind is the most telling.
 func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 	add := func(e *Entry, kind string) { all = append(all, Difference{e.Name, e.Kind == Dir, kind}) }
+	isShared := p.sharedDirs()
 	addSurplus := func(l *Local, kind string) {
 		switch {
 		case l.Kind == Gone:
-		case l.Owner == Own:
+		case policy.MayName(l) && (!isShared[l.Name] || policy.SeesPrivate(l.Name)):
 			add(&l.Entry, kind)
 		default:
 			unnamed++
@@ -74,6 +75,22 @@ func (p *Plan) Differences(policy *Policy) (all []Difference, unnamed int) {
 		addSurplus(l, Extra)
 	}
 	return all, unnamed
+}
+
+// sharedDirs returns the directories that contain an entry of another sender, whose name begins with theirs.
+func (p *Plan) sharedDirs() map[string]bool {
+	isShared := map[string]bool{}
+	surplus := slices.Concat(p.Extra, p.Needed)
+	for _, r := range p.Delete {
+		surplus = append(surplus, r.Local)
+	}
+	for _, l := range surplus {
+		isOthers := l.Owner == Other || l.Owner == Yielded || l.IsInherited
+		for dir := Parent(l.Name); isOthers && dir != "" && !isShared[dir]; dir = Parent(dir) {
+			isShared[dir] = true
+		}
+	}
+	return isShared
 }
 
 // kind returns how an entry differs that is not identical.

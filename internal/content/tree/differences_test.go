@@ -30,7 +30,8 @@ func TestAnAuditDoesNotNameTheUsersFiles(t *testing.T) {
 	source := Listing{dir("")}
 	local := append(copyOf(source), Local{Entry: *file("diary", 2), Owner: User})
 	plan := NewPlan(source, local, &Policy{
-		Exact: true, IsDue: func(string) bool { return false }, Ignores: func(string, bool) bool { return false },
+		SeesPrivate: func(string) bool { return false },
+		Exact:       true, IsDue: func(string) bool { return false }, Ignores: func(string, bool) bool { return false },
 		ModeOf: func(_ *Entry, l *Local) fs.FileMode { return l.Mode },
 	})
 	if len(plan.Drifted) > 0 || len(plan.Delete) > 0 || len(plan.Extra) != 1 {

@@ -120,18 +120,20 @@ func HandOver(source Listing, local []Local, policy *Policy, rivalry Rivalry, ad
 		l := &local[i]
 		e := source.Get(l.Name)
 		isAdopted := adopts && e != nil && l.Kind != Gone && Pair{e, l}.isPresent()
+		// Without keys, the directories of a rival count as the sender's own, and on one host even have its mark.
+		mayBeRivals := l.Kind == Dir && l.Mark != Unmarked && rivalry == OtherSender && policy.SharesDirs
 		var isTaken bool
 		switch {
 		case policy.Ignores(l.Name, l.Kind == Dir):
 		case l.Kind == Dir && l.Owner != Own:
 			isTaken = isAdopted || (l.Owner != User && policy.MayHandOver)
 		case l.Kind == Dir || l.IsCopy(): // Without a rival, a disk that is missing may return.
-			isTaken = l.Mark == Foreign || (l.Mark == Marked && l.IsStranded() && rivalry != NoRival)
+			isTaken = mayBeRivals || l.Mark == Foreign || (l.Mark == Marked && l.IsStranded() && rivalry != NoRival)
 		default:
 			isTaken = isAdopted || (l.isMirrored() && (l.Owner != Other || (adopts && policy.MayHandOver)))
 		}
 		if isTaken {
-			*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned}
+			*l = Local{Entry: l.Entry, Owner: Own, IsPinned: l.IsPinned, IsInherited: l.IsInherited || l.Owner != Own || mayBeRivals}
 			if l.Kind == Dir {
 				l.Mark = Marked
 			}

@@ -121,3 +121,21 @@ func TestHandOver(t *testing.T) {
 		return nil
 	})
 }
+
+func TestAnInheritedFileIsNamedOnlyByException(t *testing.T) {
+	for _, seesPrivate := range []bool{false, true} {
+		policy := plainPolicy()
+		policy.MayHandOver = true
+		policy.Unmarked = SetAside
+		policy.SeesPrivate = func(string) bool { return seesPrivate }
+		source := Listing{dir("")}
+		local := []Local{
+			{Entry: *dir(""), Owner: Other},
+			{Entry: *dir("empty"), Owner: Other, Mark: Foreign},
+			{Entry: *file("will", 1), Owner: Yielded, Mark: Foreign},
+		}
+		HandOver(source, local, policy, OtherSender, false)
+		named, unnamed := NewPlan(source, local, policy).Differences(policy)
+		check.Equal(t, fmt.Sprint("named and unnamed with the exception ", seesPrivate), fmt.Sprint(len(named), unnamed), map[bool]string{false: "0 2", true: "2 0"}[seesPrivate])
+	}
+}

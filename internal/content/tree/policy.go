@@ -15,12 +15,13 @@ const (
 // A Local is an entry of a copy. The digest of a file is zero if the sender may not know it, or it cannot matter.
 type Local struct {
 	Entry
-	Owner      Owner
-	Mark       Mark
-	IsModified bool   // it differs from its receipt
-	WasLink    bool   // its receipt is that of a link
-	IsPinned   bool   // it cannot be moved, as a mount point cannot
-	LostDisk   string // the tag of the disk that its source was on, if another one is there now
+	Owner       Owner
+	Mark        Mark
+	IsModified  bool   // it differs from its receipt
+	WasLink     bool   // its receipt is that of a link
+	IsInherited bool   // HandOver has taken it from somebody else
+	IsPinned    bool   // it cannot be moved, as a mount point cannot
+	LostDisk    string // the tag of the disk that its source was on, if another one is there now
 }
 
 // IsCopy reports whether l is a file that the sender has delivered, and that nobody has modified.
@@ -73,10 +74,17 @@ type Policy struct {
 
 	// Ignores reports whether a name is excluded, or is not the sender's to publish. Nothing happens to it.
 	Ignores func(name string, isDir bool) bool
+	// SeesPrivate reports whether the sender may learn the name of an entry that another sender has delivered.
+	SeesPrivate func(name string) bool
 	// IsDue reports whether a name may be changed. Other differences are only reported, except missed deletions.
 	IsDue func(name string) bool
 	// ModeOf returns the permission bits that an existing entry should have.
 	ModeOf func(source *Entry, has *Local) fs.FileMode
+}
+
+// MayName reports whether the sender may learn the name of an entry that its source lacks.
+func (p *Policy) MayName(l *Local) bool {
+	return l.Owner == Own && (!l.IsInherited || p.SeesPrivate(l.Name))
 }
 
 // surplus returns what happens to an entry that the source lacks. A directory is empty by then, and isEmptied means

@@ -141,8 +141,9 @@ func (g generator) disturb(local []Local) {
 func plainPolicy() *Policy {
 	return &Policy{
 		Unmarked: Delete, HasTimes: true,
-		Ignores: func(string, bool) bool { return false },
-		IsDue:   func(string) bool { return true },
+		Ignores:     func(string, bool) bool { return false },
+		IsDue:       func(string) bool { return true },
+		SeesPrivate: func(string) bool { return false },
 		ModeOf: func(e *Entry, l *Local) fs.FileMode {
 			if l.Owner == Own {
 				return e.Mode

@@ -76,7 +76,7 @@ func TestAnInventoryHasStampsWhateverTheRecordLacks(t *testing.T) {
 	} {
 		e := NewQueue(flatInbox{}, false)
 		e.RestoreRecords([]Delivery{{File: kept}}, records)
-		e.Refuse(offered, ErrSuperseded.Error())
+		e.Refuse(offered, Public, ErrSuperseded.Error())
 		for _, delivered := range [][]Item{{e.Describe(kept)}, nil} {
 			items := e.List(delivered).Items
 			check.Equal(t, name, LacksStamps(items), false)
@@ -93,7 +93,7 @@ func TestADeletedCopyStillShowsAForgottenPublication(t *testing.T) {
 		check.NoError(t, e.Admit(kept, Sender{}, &Offer{Stamp: stamp}))
 		e.Delivered(kept, Sender{})
 		e.Retracted(kept)
-		e.Refuse(target.File, ErrSuperseded.Error())
+		e.Refuse(target.File, Public, ErrSuperseded.Error())
 		check.Equal(t, string(stamp), target.IsForgottenIn(e.List(nil).Items), want)
 	}
 }

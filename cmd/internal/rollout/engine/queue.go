@@ -25,6 +25,7 @@ type Sender struct {
 	Key  curve.Key
 	// IsNumbered means that the sender numbers its publications. Chats and programs that use package content do not.
 	IsNumbered bool
+	Privacy    Privacy // who may learn of the files that it sends
 }
 
 // QueueEffects are what the driver must do after an input.

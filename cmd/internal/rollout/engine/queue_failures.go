@@ -21,8 +21,9 @@ const (
 // Refusal is why a version of a file is not in the inbox, or cannot be used.
 type Refusal struct {
 	File
-	Reason string `json:"reason"`
-	Time   int64  `json:"time,omitempty"` // in Unix seconds; only for display
+	Reason  string  `json:"reason"`
+	Time    int64   `json:"time,omitempty"` // in Unix seconds; only for display
+	Privacy Privacy `json:"privacy,omitempty"`
 	// Before is set if the version has not arrived, and is the record of the last one that has. It is never modified.
 	Before *Record `json:"before,omitempty"`
 }
@@ -37,6 +38,7 @@ type rejections struct {
 type arrival struct {
 	file        File
 	sender      zre.ID  // who made the last offer; zero after a restart
+	privacy     Privacy // likewise
 	before      *Record // see lastArrived
 	isAbandoned bool    // no publisher is waiting for it anymore
 	isOrphan    bool    // its sender has left
@@ -44,14 +46,14 @@ type arrival struct {
 
 // Refuse records a failure that a publisher is told about, and that no job describes. That of an accepted
 // publication is stored with it. Others last until a restart, because a publisher that persists repeats them.
-func (e *Queue) Refuse(f File, reason string) {
+func (e *Queue) Refuse(f File, privacy Privacy, reason string) {
 	r := e.recordOf(f)
 	if !e.IsAdmitted(f) || r.IsTombstone() { // a directory has no digest, like a missing record
-		e.reject(&e.rejected, f, reason)
+		e.reject(&e.rejected, f, privacy, reason)
 		return
 	}
 	old := r.Refusal
-	r.Refusal = e.newRefusal(f, reason)
+	r.Refusal = e.newRefusal(f, privacy, reason)
 	if a := e.arrivals[r.Path]; a != nil {
 		r.Refusal.Before = a.before
 	}
@@ -69,12 +71,14 @@ func (e *Queue) Refuse(f File, reason string) {
 
 // Decline is like Refuse for a sender that may not use the inbox. Its failures are only listed next to the
 // others: they are never stored, and neither change nor displace those of other publishers.
-func (e *Queue) Decline(f File, reason string) { e.reject(&e.declined, f, reason) }
+func (e *Queue) Decline(f File, privacy Privacy, reason string) {
+	e.reject(&e.declined, f, privacy, reason)
+}
 
-func (e *Queue) reject(list *rejections, f File, reason string) {
+func (e *Queue) reject(list *rejections, f File, privacy Privacy, reason string) {
 	path := e.inbox.Path(f)
 	old, isListed := list.byPath[path]
-	next := e.newRefusal(f, reason)
+	next := e.newRefusal(f, privacy, reason)
 	switch {
 	case path == "" || old.isRepeatedBy(next):
 		return
@@ -86,12 +90,12 @@ func (e *Queue) reject(list *rejections, f File, reason string) {
 	e.effects.Listed = true
 }
 
-func (e *Queue) newRefusal(f File, reason string) Refusal {
-	return Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now()}
+func (e *Queue) newRefusal(f File, privacy Privacy, reason string) Refusal {
+	return Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now(), Privacy: privacy}
 }
 
 func (r Refusal) isRepeatedBy(next Refusal) bool {
-	return r.File == next.File && r.Reason == next.Reason
+	return r.File == next.File && r.Reason == next.Reason && r.Privacy == next.Privacy
 }
 
 // Confirm records that the inbox has a version, which ends its failures.
@@ -138,7 +142,7 @@ func (e *Queue) expect(f File, from Sender, old Record, next *Record) {
 	a := e.arrivals[next.Path]
 	if a != nil || next.SHA256 != old.SHA256 {
 		e.effects.Listed = e.effects.Listed || a == nil || a.isAbandoned
-		e.arrivals[next.Path] = &arrival{file: f, sender: from.ID, before: e.lastArrived(old)}
+		e.arrivals[next.Path] = &arrival{file: f, sender: from.ID, privacy: from.Privacy, before: e.lastArrived(old)}
 	}
 }
 
@@ -171,7 +175,7 @@ func (e *Queue) refuseAsked(q *Query, i int, result Result) {
 	isRejected := result.State == Conflict || isIgnoredFor(result.Reason)
 	isOutdated := isRejected && e.recordOf(f).Process == q.sender.source().Process
 	if !isOutdated {
-		e.Refuse(f, result.Reason)
+		e.Refuse(f, q.sender.Privacy, result.Reason)
 	}
 }
 
@@ -179,8 +183,8 @@ func (e *Queue) refuseAsked(q *Query, i int, result Result) {
 type Listing struct {
 	// Items has the delivered files, and then the versions that are refused or blocked. The latter are in no order.
 	Items       []Item
-	Arriving    int  // number of accepted versions that have neither arrived nor failed
-	HasUnlisted bool // more versions were refused than Items contains
+	Arriving    []Item // with only the File and Privacy of the accepted versions that have neither arrived nor failed
+	HasUnlisted bool   // more versions were refused than Items contains
 }
 
 // List completes the items that Describe has returned for all delivered files.
@@ -194,7 +198,7 @@ func (e *Queue) List(delivered []Item) Listing {
 		i, isDelivered := index[path]
 		if !isDelivered || l.Items[i].File != r.File {
 			i = len(l.Items)
-			l.Items = append(l.Items, Item{File: r.File, Label: e.Label(r.File), NotStored: true})
+			l.Items = append(l.Items, Item{File: r.File, Label: e.Label(r.File), NotStored: true, Privacy: r.Privacy})
 		}
 		if item := &l.Items[i]; !item.HasFailed() {
 			item.State = Refused
@@ -208,16 +212,21 @@ func (e *Queue) List(delivered []Item) Listing {
 	for path, r := range e.records { // in any order
 		a := e.arrivals[path]
 		i, isDelivered := index[path]
+		if a != nil && isDelivered {
+			l.Items[i].NextPrivacy = a.privacy
+		}
 		switch {
 		case r.Refusal.Reason != "":
 			add(path, r.Refusal)
 		case a == nil, isDelivered && l.Items[i].File == a.file:
 		case e.isBlocked(a.file) && (!a.isAbandoned || e.isWriting(a.file)):
-			l.Items = append(l.Items, Item{File: a.file, State: Waiting, Time: r.Time, Label: e.Label(a.file), NotStored: true})
+			l.Items = append(l.Items, Item{File: a.file, State: Waiting, Time: r.Time, Label: e.Label(a.file), NotStored: true, Privacy: a.privacy})
 		case a.isAbandoned:
-			add(path, Refusal{File: a.file, Reason: abandonedReason, Time: r.Time})
+			add(path, Refusal{File: a.file, Reason: abandonedReason, Time: r.Time, Privacy: a.privacy})
+		case a.privacy == "" && isDelivered: // After a restart, only the stored version shows how this name is sent.
+			l.Arriving = append(l.Arriving, Item{File: a.file, Privacy: l.Items[i].Privacy})
 		default:
-			l.Arriving++
+			l.Arriving = append(l.Arriving, Item{File: a.file, Privacy: a.privacy})
 		}
 	}
 	for path, r := range e.rejected.byPath { // in any order
@@ -225,7 +234,7 @@ func (e *Queue) List(delivered []Item) Listing {
 	}
 	// These are never merged with a delivered file, which would also tell their sender what the inbox contains.
 	for _, r := range e.declined.byPath { // in any order
-		l.Items = append(l.Items, Item{File: r.File, State: Refused, Reason: r.Reason, Time: r.Time, NotStored: true, IsDeclined: true})
+		l.Items = append(l.Items, Item{File: r.File, State: Refused, Reason: r.Reason, Time: r.Time, NotStored: true, IsDeclined: true, Privacy: r.Privacy})
 	}
 	return l
 }

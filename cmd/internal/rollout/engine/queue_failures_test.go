@@ -11,7 +11,7 @@ func TestTheLatestRefusalIsListed(t *testing.T) {
 	for _, step := range []struct{ file, reason string }{
 		{"fw@1", "10 bytes are free"}, {"fw@1", "9 bytes are free"}, {"fw@2", "9 bytes are free"}, {"fw@2", "conflict"},
 	} {
-		e.Refuse(parseFile(step.file), step.reason)
+		e.Refuse(parseFile(step.file), Public, step.reason)
 		var got []string
 		for _, item := range e.List(nil).Items {
 			got = append(got, formatFile(item.File)+": "+item.Reason)
@@ -34,7 +34,7 @@ func TestARetryThatFailsAgainIsListedButNotStored(t *testing.T) {
 		{"0 bytes are free", false, false},
 		{"9 bytes are free", false, true},
 	} {
-		e.Refuse(file, step.reason)
+		e.Refuse(file, Public, step.reason)
 		effects := e.TakeEffects()
 		check.Equal(t, "stored and changed after "+step.reason, []bool{len(effects.Records) > 0, effects.Listed}, []bool{step.isStored, step.isChanged})
 		check.Equal(t, "the listed reason", e.List(nil).Items[0].Reason, step.reason)

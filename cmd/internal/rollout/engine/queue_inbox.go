@@ -91,6 +91,6 @@ func (e *Queue) TransferFailed(f File, from zre.ID, reason string) {
 	}
 	// Without a query, nothing else shows that the sender may publish the file. A large file may have no digest yet.
 	if a := e.arrivals[path]; a != nil && a.sender == from && (a.file == f || f.SHA256 == NoContent) {
-		e.Refuse(a.file, reason)
+		e.Refuse(a.file, a.privacy, reason)
 	}
 }

@@ -21,7 +21,7 @@ func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
 		e.records[r.Path] = r
 		e.absent[r.Path] = true
 		if r.Refusal.Before != nil {
-			e.arrivals[r.Path] = &arrival{file: r.Refusal.File, before: r.Refusal.Before}
+			e.arrivals[r.Path] = &arrival{file: r.Refusal.File, privacy: r.Refusal.Privacy, before: r.Refusal.Before}
 		}
 	}
 	for _, d := range inbox {
@@ -31,7 +31,7 @@ func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
 			r.Refusal = Refusal{} // the receiver may have stopped just after the delivery
 			delete(e.arrivals, r.Path)
 		} else if r.SHA256 != NoContent {
-			e.arrivals[r.Path] = &arrival{file: File{Group: d.File.Group, Name: d.File.Name, SHA256: r.SHA256}, before: r.Refusal.Before}
+			e.arrivals[r.Path] = &arrival{file: File{Group: d.File.Group, Name: d.File.Name, SHA256: r.SHA256}, privacy: r.Refusal.Privacy, before: r.Refusal.Before}
 		}
 		e.setRecord(r)
 	}

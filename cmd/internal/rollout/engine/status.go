@@ -102,6 +102,11 @@ type Item struct {
 	Role string `json:"role,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`
+	// IsPrivate means that a recorder may name this version only to callers whom a rule allows to publish it.
+	IsPrivate bool `json:"private,omitempty"`
+	// Privacy and NextPrivacy say who may learn of this version, and of Next. The driver sets the former for a delivered file.
+	Privacy     Privacy `json:"-"`
+	NextPrivacy Privacy `json:"-"`
 }
 
 // HasFailed reports whether the file could not be stored or used, or its command has failed.

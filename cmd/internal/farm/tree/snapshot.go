@@ -25,7 +25,7 @@ const maxReadAttempts = 3
 type Snapshot struct {
 	Dir      string   // absolute
 	Packed   []byte   // the manifest, for Unpack
-	Order    []byte   // for Manifest.ApplyOrder; separate, because workers of 0.10.0 expect that
+	Order    []byte   // for Manifest.ApplyOrder
 	Warnings []string // about skipped or changing files, and ignore rules that were not applied
 	Ignored  []string // paths left out because of git, shallowest first; directories end in a slash
 	Withheld []string // secrets that were left out, in the same form

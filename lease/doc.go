@@ -66,7 +66,7 @@
 //
 // Never restore a voter's state file from a backup, and never run two copies of a voter. To restore the
 // record, stop all voters and candidates, and copy the same ".record" file to every voter. To start with
-// an empty record, delete those files instead, and remove the word "record" from every state file.
+// an empty record, delete those files instead, and remove the braces from every state file.
 //
 // # Slow links
 //

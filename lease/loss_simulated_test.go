@@ -29,12 +29,12 @@ func (s *recordScene) remove(suffix string, voters ...int) {
 	}
 }
 
-// forget removes the word "record" from all state files, which are then like those of 0.11.0.
+// forget removes the braces from all state files, which are then like those of 0.11.0.
 func (s *recordScene) forget() {
 	for i := range s.voters {
-		text, hasWord := strings.CutSuffix(string(check.Must(os.ReadFile(s.file(i)))), " record\n")
-		check.Equal(s.t, "whether the state file notes the record", hasWord, true)
-		check.NoError(s.t, os.WriteFile(s.file(i), []byte(text+"\n"), 0o600))
+		text := string(check.Must(os.ReadFile(s.file(i))))
+		check.Equal(s.t, "whether the state file notes the record", strings.Contains(text, "{"), true)
+		check.NoError(s.t, os.WriteFile(s.file(i), []byte(strings.NewReplacer("{", "", "}", "").Replace(text)), 0o600))
 	}
 }
 

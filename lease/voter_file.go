@@ -6,22 +6,20 @@ import (
 	"io/fs"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/textfile"
 	"github.com/zyremesh/go-zyre/lease/internal/engine"
 )
 
-// maxFileSize limits how much of a voter's file is read. A valid line has at most 72 bytes.
+// maxFileSize limits how much of a voter's file is read. A valid line has at most 71 bytes.
 const maxFileSize = 4096
-
-// recordWord ends the line of a voter that knows that its lease has a record. Operators copy that line to new voters,
-// and to those that have lost their disks, which then know that they lack a copy.
-const recordWord = "record"
 
 // The reasons why a voter file is damaged.
 var (
 	errEmpty = errors.New("it is empty")
-	errLine  = errors.New("expected a line with two numbers, an ID, and perhaps the word " + recordWord)
+	errLine  = errors.New("expected a line with two numbers and an ID")
 )
 
 // A voterFile is the locked file of a voter. Its methods save and noteRecord may run concurrently.
@@ -35,6 +33,9 @@ type voterFile struct {
 // A voterState is the content of a voter's file.
 type voterState struct {
 	engine.Kept
+	// hasRecord means that the lease has a record. Operators copy the file to new voters, and to those that have lost
+	// their disks, which then know that they lack a copy. It is stored as braces around the ID. A further word would
+	// keep the voter from starting after its device has fallen back to earlier firmware.
 	hasRecord bool
 }
 
@@ -95,11 +96,7 @@ func (f *voterFile) read() (voterState, error) {
 	}
 	text, decodeErr := textfile.DecodeStored(data) // users copy the file between voters; text is "" after an error
 	words := strings.Fields(text)
-	hasRecord := len(words) == 4 && words[3] == recordWord
-	if hasRecord {
-		words = words[:3]
-	}
-	state, err := engine.ParseState(strings.Join(words, " ") + " 0")
+	state, err := engine.ParseState(text + " 0")
 	switch {
 	case len(data) == 0:
 		return voterState{}, f.damaged(errEmpty)
@@ -108,7 +105,7 @@ func (f *voterFile) read() (voterState, error) {
 	case err != nil, len(words) != 3:
 		return voterState{}, f.damaged(errLine)
 	}
-	return voterState{state.Kept, hasRecord}, nil
+	return voterState{state.Kept, strings.HasPrefix(words[2], "{")}, nil
 }
 
 func (f *voterFile) damaged(cause error) error {
@@ -117,11 +114,11 @@ func (f *voterFile) damaged(cause error) error {
 }
 
 func (f *voterFile) write(state voterState) error {
-	line := fmt.Sprintf("%d %d %s", state.Highest, state.Epoch, state.Holder)
+	holder := state.Holder.String()
 	if state.hasRecord {
-		line += " " + recordWord
+		holder = "{" + strings.ToUpper(uuid.UUID(state.Holder).String()) + "}"
 	}
-	err := disk.SaveBytes(f.path, 0o600, []byte(line+"\n"))
+	err := disk.SaveBytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", state.Highest, state.Epoch, holder))
 	if err == nil {
 		f.last = state
 	}

@@ -70,6 +70,7 @@ var storedFiles = []storedFile{
 	{name: "map", path: "lobby.map"},
 	{name: "voter", path: "a.lease"},
 	{name: "voter ID", path: "a.lease.id"},
+	{name: "voter of a lease with a record", path: "c.lease", content: "7 7 {0F1E2D3C-4B5A-6978-8796-A5B4C3D2E1F0}\n"},
 	{name: "lease record", path: "a.lease.record", content: "zyre record 1\n"},
 	{name: "damaged lease record", path: "b.lease.record", content: "\x00\x00", byPlace: true},
 	{name: "node ID", path: "ann.id"},

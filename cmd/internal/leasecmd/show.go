@@ -76,9 +76,11 @@ func showPromise(out *console.Printer, path string) error {
 	}
 	text, _ := textfile.DecodeStored(data) // It is empty after an error.
 	_, err = fmt.Sscan(text, new(uint64), &promise.Epoch, &promise.Holder)
-	if _, notID := zre.ParseID(promise.Holder); err != nil || notID != nil {
+	holder, notID := zre.ParseID(promise.Holder)
+	if err != nil || notID != nil {
 		return notAVoter(path)
 	}
+	promise.Holder = holder.String()
 	if promise.Epoch == 0 {
 		promise.Holder = ""
 		out.Linef("this voter has made no promise")

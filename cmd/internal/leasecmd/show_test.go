@@ -68,6 +68,8 @@ func TestShowPrintsThePromise(t *testing.T) {
 	file := newVoterFile(t)
 	wantShown(t, file, "", "this voter last promised epoch 7 to "+holderID+"; that term may have ended\n")
 	wantShown(t, file, "--json", `{"epoch":7,"holder":"`+holderID+`"}`+"\n")
+	withRecord := clitest.WriteFile(t, "job.lease", "9 7 {01234567-89AB-CDEF-0123-456789ABCDEF}\n")
+	wantShown(t, withRecord, "--json", `{"epoch":7,"holder":"`+holderID+`"}`+"\n")
 
 	check.NoError(t, os.Remove(file))
 	check.NoError(t, createState(file))

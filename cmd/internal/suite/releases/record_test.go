@@ -3,13 +3,10 @@
 package releases
 
 import (
-	"bytes"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -34,15 +31,6 @@ func (c *council) vote(name, program string) {
 func (c *council) stop(name string) {
 	c.voters[name].Signal(os.Interrupt)
 	c.voters[name].Finish()
-}
-
-// prepareDowngrade follows the upgrade step for voters that return to the release: it removes the word "record" from
-// their state files.
-func (c *council) prepareDowngrade(names ...string) {
-	for _, name := range names {
-		state := check.Must(os.ReadFile(filepath.Join(c.dir, name)))
-		c.write(name, bytes.Replace(state, []byte("record"), nil, 1))
-	}
 }
 
 // wantCount has a program increment a counter in a new term, and checks the result.
@@ -78,9 +66,6 @@ func TestAVoterKeepsItsRecordInAnotherRelease(t *testing.T) {
 		c.wantCount(a, 2)
 		c.stop("ann")
 		c.stop("bob")
-		if b != current {
-			c.prepareDowngrade("bob", "cid")
-		}
 
 		// One voter returns with a stale copy, and is needed for a quorum.
 		c.vote("bob", b)

@@ -41,7 +41,7 @@ func All() []Format {
 		{Kind: Trace, Magics: []string{"\x82\xa6format\xac" + TraceMagic}},
 		{Kind: JobLog, Starts: []string{`"?job"?\t"?service"?\t"?input"?\t`}},
 		{Kind: Plan, Starts: []string{comments + PlanMagic + ` \d`}},
-		{Kind: "a voter's state", Starts: []string{`\d+ \d+ ` + id + `( record)?\s*$`}},
+		{Kind: "a voter's state", Starts: []string{`\d+ \d+ (` + id + `|\{[-0-9A-F]{36}\})\s*$`}},
 		{Kind: "a lease's record", Magics: []string{RecordMagic}},
 		{Kind: "a node ID or a token", Starts: []string{id + `\s*$`}},
 		{Kind: "a file of known peers", Starts: []string{comments + id + ` \S{40}(\s|$)`}},

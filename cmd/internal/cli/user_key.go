@@ -14,20 +14,21 @@ import (
 )
 
 // PublishesFiles annotates a command that must use the same key in every run, because receivers accept a new
-// version of a file only from the key that sent the first.
+// version of a file only from the key that sent the first. Its value says what a run with a temporary key cannot do.
 const PublishesFiles = "publishes-files"
 
 // usePublisherKey makes a secure node use the user's persistent key instead of a new one, if cmd has
 // the annotation PublishesFiles. If the key cannot be stored, it prints a warning and changes
 // nothing.
 func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
-	if _, publishes := cmd.Annotations[PublishesFiles]; !publishes || s == nil || s.Cert != nil {
+	consequence, publishes := cmd.Annotations[PublishesFiles]
+	if !publishes || s == nil || s.Cert != nil {
 		return
 	}
 	cert, err := publisherKey()
 	if err != nil {
-		cmd.PrintErrf("zyre: using a temporary key, so this run cannot replace files that you published earlier, "+
-			"and later runs cannot replace the files that you publish now: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable directory\n", console.Escape(err.Error()))
+		cmd.PrintErrf("zyre: using a temporary key, so %s: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable directory\n",
+			consequence, console.Escape(err.Error()))
 		return
 	}
 	s.Cert = cert

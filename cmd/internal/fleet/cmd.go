@@ -52,7 +52,7 @@ func NewCommand() *cobra.Command {
 		Short: "List the files that each receiver has",
 		Long:  inventoryHelp,
 		// Receivers name a private file only to the key that has sent it.
-		Annotations: map[string]string{cli.PublishesFiles: ""},
+		Annotations: map[string]string{cli.PublishesFiles: "your own private files are only counted"},
 		Example: `  zyre inventory
   zyre inventory --all --summary
   zyre inventory --all --json

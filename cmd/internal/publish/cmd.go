@@ -78,9 +78,10 @@ func NewCommand() *cobra.Command {
   zyre publish holiday.mp4 --to ann     # waits if she is offline
   zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
   zyre publish fw.bin --role sensor --stay --batch 5`,
-		Args:        cli.Wants(1, -1, "FILE..."),
-		Annotations: map[string]string{cli.PublishesFiles: ""},
-		RunE:        func(cmd *cobra.Command, args []string) error { return runResumable(cmd, &flags, p, args) },
+		Args: cli.Wants(1, -1, "FILE..."),
+		Annotations: map[string]string{cli.PublishesFiles: "this run cannot replace files that you published earlier, " +
+			"and later runs cannot replace the files that you publish now"},
+		RunE: func(cmd *cobra.Command, args []string) error { return runResumable(cmd, &flags, p, args) },
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")

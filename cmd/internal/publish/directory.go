@@ -62,8 +62,12 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 		}
 		p.files = append(p.files, publishedFile{path: e.at, name: e.name, size: info.Size(), target: target, info: info, from: e.from, inDir: true})
 	}
-	if max(len(p.files), len(p.dirs.published)) > maxPublished {
-		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
+	limit := maxPublished
+	if p.isLister { // New files are not sent, so they must not stop deletions as soon.
+		limit = maxListed
+	}
+	if max(len(p.files), len(p.dirs.published)) > limit {
+		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", limit)
 	}
 	return nil
 }

@@ -10,8 +10,9 @@ import (
 
 // A fileID recognizes a file or a link under another name. The zero value matches nothing.
 type fileID struct {
-	info fs.FileInfo
-	key  fileKey
+	info   fs.FileInfo
+	key    fileKey
+	target fs.FileInfo // the file that a link leads to, or nil
 }
 
 // A fileKey tells a file from a later one that has got its inode. Without a birth time, only an unedited file keeps
@@ -34,7 +35,16 @@ func identify(path string) fileID {
 		key.size = version.Size
 		key.modTime = version.ModTime
 	}
-	return fileID{info, key}
+	id := fileID{info: info, key: key}
+	if info.Mode()&fs.ModeSymlink != 0 {
+		id.target, _ = os.Stat(path) // A link may lead nowhere.
+	}
+	return id
+}
+
+// hasTargetOf reports whether both are links to the same file, or neither leads to one.
+func (id fileID) hasTargetOf(other fileID) bool {
+	return (id.target == nil && other.target == nil) || os.SameFile(id.target, other.target)
 }
 
 // is reports whether both are the same file, whatever their names.

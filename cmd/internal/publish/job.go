@@ -68,6 +68,7 @@ type Job struct {
 	admitted   admissions
 	dirs       listedDirs
 	follower   follower         // used only with Stay
+	isLister   bool             // it only lists directories again, for a follower
 	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory

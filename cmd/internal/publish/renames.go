@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -12,7 +13,10 @@ import (
 // maxFollowedNames limits the names that one run remembers, including former ones.
 const maxFollowedNames = 4 * maxPublished
 
-var errTooManyNames = errors.New("too many files have been renamed: restart publish")
+var (
+	errTooManyNames = errors.New("too many files have been renamed: restart publish")
+	errNewFile      = errors.New("it is new, and only has the former name of a renamed file: restart publish to send it")
+)
 
 // A fate is what has become of a file in a published directory.
 type fate int
@@ -37,11 +41,12 @@ type followedFile struct {
 // renames decides which changes of a standing offer must wait because of a rename. The outbox sees a rename as a
 // deletion, so each deletion waits until followRenames has explained it. It is safe for concurrent use.
 type renames struct {
-	mu      sync.Mutex
-	files   map[string]*followedFile // guarded by mu, like all below; by each name, the file that its copies come from
-	isNew   map[string]bool          // the names that only a rename has published
-	parts   map[zyre.ID]string       // the rollout.PartOf each peer
-	isStale bool                     // the directories must be listed again
+	mu        sync.Mutex
+	files     map[string]*followedFile // guarded by mu, like all below; by each name, the file that its copies come from
+	isNew     map[string]bool          // the names that only a rename has published
+	parts     map[zyre.ID]string       // the rollout.PartOf each peer
+	isStale   bool                     // the directories must be listed again
+	isAwaited bool                     // a deletion waits for that listing
 }
 
 // defers implements hooks.ContentOptions.Defers. A receiver with a command gets no new name, because it would install
@@ -58,7 +63,7 @@ func (r *renames) defers(peer zyre.ID, name string, isDeletion bool, has func(na
 	case f == nil, f.fate == deleted, part == rollout.Runs: // An argument is not followed.
 		return false
 	case f.name == name:
-		r.isStale = r.isStale || f.fate < missing // The outbox has noticed it first.
+		r.isAwaited = r.isAwaited || f.fate < missing // The outbox has noticed it first.
 		return true
 	default:
 		return f.fate != present || !has(f.name)
@@ -86,13 +91,18 @@ func (r *renames) markStale() {
 	r.isStale = true
 }
 
-// takeStale reports whether a listing is needed, which the caller must then make.
-func (r *renames) takeStale() (isStale bool) {
+// takeDue reports whether a listing is due, which the caller must then make. The last one ended idle ago, and took took.
+func (r *renames) takeDue(idle, took time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isStale = r.isStale
+	isUrgent := r.isAwaited && idle >= max(idleCheckInterval, took)
+	isRested := r.isStale && idle >= max(idleCheckInterval, listPauseFactor*took)
+	if !isUrgent && !isRested {
+		return false
+	}
 	r.isStale = false
-	return isStale
+	r.isAwaited = false
+	return true
 }
 
 // noteUnlinked records the names that the system has reported as removed.
@@ -106,12 +116,21 @@ func (r *renames) noteUnlinked(names []string) {
 	}
 }
 
-// noteVersion records which file is about to be published under a name.
-func (r *renames) noteVersion(source publishedFile) {
+// isVacated reports whether only a rename has published a name, and its file has left it again. Another file with that
+// name is then new. The caller must hold mu.
+func (r *renames) isVacated(name string) bool {
+	f := r.files[name]
+	return r.isNew[name] && (f.name != name || f.fate == deleted)
+}
+
+// noteVersion records which file is about to be published under a name, or returns why it must not be.
+func (r *renames) noteVersion(source publishedFile) error {
 	id := identify(source.path)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch f := r.files[source.name]; {
+	case r.isVacated(source.name):
+		return errNewFile
 	case f == nil, f.name != source.name, f.fate == deleted: // The name was free, so another file has it now.
 		r.files[source.name] = &followedFile{publishedFile: source, id: id}
 	case id.continues(f.id):
@@ -119,6 +138,7 @@ func (r *renames) noteVersion(source publishedFile) {
 	default: // An editor has saved it, or its file was renamed and replaced.
 		r.isStale = true
 	}
+	return nil
 }
 
 // notePeers records which peers have a command.
@@ -170,7 +190,7 @@ func (r *renames) compare(listing map[string]listedFile, arrivals []listedFile) 
 	for _, a := range arrivals {
 		switch f := r.files[a.name]; {
 		case isExplained[a.name]:
-		case f == nil:
+		case f == nil, r.isVacated(a.name):
 			c.unknown = append(c.unknown, a)
 			c.hasUnknown[a.from] = true
 		case f.name == a.name && c.moves[f].name == "": // An editor has saved it by replacing it.
@@ -203,7 +223,9 @@ func (f *followedFile) reset(now listedFile) {
 // findIn returns the candidate that is the same file in the same published directory.
 func (f *followedFile) findIn(candidates []listedFile) (to listedFile, isFound bool) {
 	for _, c := range candidates {
-		if c.from == f.from && c.id.is(f.id) {
+		// A relative link can lead to another file from its new directory. That matters unless it is sent as a link.
+		hasSameContent := c.target != "" || c.id.hasTargetOf(f.id)
+		if c.from == f.from && c.id.is(f.id) && hasSameContent {
 			return c, true
 		}
 	}
@@ -264,7 +286,7 @@ func (r *renames) lose(f *followedFile, hasRival, isInside bool) (isNewlyKept bo
 		f.fate = deleted
 	case before < missing:
 		f.fate = missing
-		r.isStale = true
+		r.isAwaited = true
 	case isInside || f.hasRival:
 		f.fate = kept
 	default:

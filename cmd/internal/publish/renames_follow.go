@@ -19,17 +19,23 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// listPauseFactor is the least pause between two listings, as a multiple of the time that one takes.
+// listPauseFactor is the least pause between two listings, as a multiple of the time that one takes. It does not
+// apply while a deletion waits.
 const listPauseFactor = 20
+
+// maxListed limits the files of a listing, including the new ones.
+const maxListed = 10 * maxPublished
 
 // A follower lists the directories of a standing offer whenever they change, to find its renamed files. Only
 // the goroutine of Job.run uses it, except for renames.
 type follower struct {
 	renames
-	roots     []treeEntry           // the directories among the arguments
-	listing   map[string]listedFile // the last one, by name
-	next      time.Time             // the earliest time of the next listing
-	arriving  []*followedFile       // those that may have that fate
+	roots     []treeEntry               // the directories among the arguments
+	listing   map[string]listedFile     // the last one, by name
+	rootInfos map[*argument]fs.FileInfo // the directory that each root was then
+	listedAt  time.Time                 // when that ended
+	listTime  time.Duration             // how long it took
+	arriving  []*followedFile           // those that may have that fate
 	unlinks   unlinks
 	hasWarned bool // about a new file
 }
@@ -40,6 +46,7 @@ func (p *Job) startFollowing(opt *content.Options) {
 	t := &p.follower
 	t.files = map[string]*followedFile{}
 	t.isNew = map[string]bool{}
+	t.rootInfos = map[*argument]fs.FileInfo{}
 	t.listing = identifyAll(p.files)
 	for name, f := range t.listing {
 		t.files[name] = &followedFile{publishedFile: f.publishedFile, id: f.id}
@@ -47,13 +54,16 @@ func (p *Job) startFollowing(opt *content.Options) {
 	for _, dir := range p.dirs.sources {
 		if dir.rel == "" {
 			t.roots = append(t.roots, dir.treeEntry)
+			t.rootInfos[dir.from] = dir.from.info
 		}
 	}
 	t.unlinks.watch(p.dirs.sources)
 	hooks.Of(opt).Defers = t.defers
 	hooks.Of(opt).Admit = func(name, path string, info fs.FileInfo) error {
 		if f, _ := p.admitted.get(name); f.inDir {
-			t.noteVersion(f)
+			if err := t.noteVersion(f); err != nil {
+				return err
+			}
 		}
 		return p.admitted.admit(name, path, info)
 	}
@@ -87,7 +97,7 @@ func (p *Job) followRenames(now time.Time, out *transfer.Printer) {
 		}
 		return isOffered
 	})
-	if now.Before(t.next) || !t.takeStale() {
+	if !t.takeDue(now.Sub(t.listedAt), t.listTime) {
 		return
 	}
 	warn := func(format string, path string, args ...any) {
@@ -99,7 +109,8 @@ func (p *Job) followRenames(now time.Time, out *transfer.Printer) {
 		warn(": renames and deletions are not sent: %v", t.roots[0].at, err)
 	}
 	t.arriving = t.arrivingFiles()
-	t.next = time.Now().Add(max(idleCheckInterval, listPauseFactor*time.Since(now)))
+	t.listedAt = time.Now()
+	t.listTime = t.listedAt.Sub(now)
 }
 
 // isOffered reports whether the servers offer the content that a name has now.
@@ -128,6 +139,7 @@ func (p *Job) compareDirs(warn func(format, path string, args ...any)) error {
 	}
 	t.listing = listing
 	c := t.compare(listing, arrivals)
+	t.excuseReplacedRoots(&c)
 	if len(c.moves) > 0 {
 		p.publishParents(c.moves, &lister.dirs)
 	}
@@ -137,7 +149,7 @@ func (p *Job) compareDirs(warn func(format, path string, args ...any)) error {
 		}
 	}
 	if kept := p.explainLost(&c); len(kept) > 0 {
-		warn(" may have been renamed to a file that is not sent, so its copies stay", verdict.AndMore(kept[0], len(kept)-1))
+		warn(" may have been renamed to a file that is not sent, so the old copies stay: delete them at the receivers if you do not need them", verdict.AndMore(kept[0], len(kept)-1))
 	}
 	if len(c.unknown) > 0 && !t.hasWarned {
 		t.hasWarned = true
@@ -147,9 +159,20 @@ func (p *Job) compareDirs(warn func(format, path string, args ...any)) error {
 	return nil
 }
 
+// excuseReplacedRoots keeps the new files of a root that was replaced, as in a deployment, from passing for renamed
+// ones. The files that it lacks have left together with the former directory.
+func (t *follower) excuseReplacedRoots(c *comparison) {
+	for _, root := range t.roots {
+		if info, err := os.Stat(root.at); err == nil && !os.SameFile(info, t.rootInfos[root.from]) {
+			t.rootInfos[root.from] = info
+			delete(c.hasUnknown, root.from)
+		}
+	}
+}
+
 // listAgain returns a job with the files and directories that a restart would find in the published directories.
 func (p *Job) listAgain() (*Job, error) {
-	lister := &Job{Options: p.Options, links: keptLinks{trees: p.links.trees, guard: p.links.guard}}
+	lister := &Job{Options: p.Options, isLister: true, links: keptLinks{trees: p.links.trees, guard: p.links.guard}}
 	for _, root := range p.follower.roots {
 		info, statErr := os.Stat(root.at)
 		entries, readErr := os.ReadDir(root.at)

@@ -226,7 +226,7 @@ func TestACopyStaysIfItsFileCannotBeFollowed(t *testing.T) {
 		s.rename("excluded", "build/deep/excluded")
 		s.rename("invalid", "invalid.ln")
 		nas.wantCopies(t, all)
-		p.wantText(t, "may have been renamed to a file that is not sent, so its copies stay", true)
+		p.wantText(t, "may have been renamed to a file that is not sent, so the old copies stay", true)
 		p.wantText(t, "invalid.ln was renamed, but cannot be sent", true)
 		s.start("late", "receive DIR").wantCopies(t, "saved=s")
 
@@ -250,6 +250,56 @@ func TestANewFileWithAFreedInodeIsNotSent(t *testing.T) {
 		s.write("new", "secret")
 		time.Sleep(followTime)
 		check.Equal(t, "the new file", nas.read("new"), "")
+	})
+}
+
+func TestANewFileWithAFormerNameIsNotSent(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("a", "1")
+		s.write("b", "2")
+		nas := s.start("nas", "receive DIR")
+		s.start("p", "publish SRC --stay")
+		nas.wantCopies(t, "a=1 b=2")
+		s.rename("a", "moved")
+		s.rename("b", "removed")
+		nas.wantCopies(t, "moved=1 removed=2")
+		s.rename("moved", "last")
+		s.remove("removed")
+		nas.wantCopies(t, "last=1")
+		s.write("moved", "secret")
+		s.write("removed", "secret")
+		nas.wantCopies(t, "last=1")
+		s.rename("last", "moved")
+		nas.wantCopies(t, "moved=1")
+	})
+}
+
+func TestAMovedLinkDoesNotSendAnotherTarget(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("a/data", "public")
+		hosttest.Symlink(t, "data", filepath.Join(s.source, "a/link"))
+		nas := s.start("nas", "receive DIR")
+		s.start("p", "publish SRC --stay")
+		nas.wantCopies(t, "a/data=public a/link=public")
+		s.rename("a", "b")
+		nas.wantCopies(t, "b/data=public b/link=public")
+		s.write("c/data", "secret")
+		s.rename("b/link", "c/link")
+		nas.wantCopies(t, "b/data=public b/link=public")
+	})
+}
+
+func TestAReplacedDirectoryWithdrawsWhatItLacks(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("dropped", "1")
+		s.write("kept", "1")
+		nas := s.start("nas", "receive DIR")
+		s.start("p", "publish SRC --stay")
+		nas.wantCopies(t, "dropped=1 kept=1")
+		check.NoError(t, os.Rename(s.source, filepath.Join(t.TempDir(), "previous")))
+		s.write("kept", "22")
+		s.write("added", "2")
+		nas.wantCopies(t, "kept=22")
 	})
 }
 

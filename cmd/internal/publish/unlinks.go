@@ -22,7 +22,8 @@ type unlinks struct {
 func (u *unlinks) watch(dirs []dirSource) {
 	old := *u
 	*u = unlinks{names: map[string]string{}}
-	if len(dirs) > 0 && len(dirs) <= maxWatchedDirs {
+	dirs = dirs[:min(len(dirs), maxWatchedDirs)]
+	if len(dirs) > 0 {
 		u.watcher, _ = filestore.NewWatch("/") // Without it, more copies stay.
 	}
 	for i := 0; u.watcher != nil && i < len(dirs); i++ {

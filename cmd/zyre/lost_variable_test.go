@@ -35,7 +35,7 @@ func TestALostVariableDoesNotLetStrangersIn(t *testing.T) {
 		defer cancel()
 		output := clitest.NewOutput()
 		code := clitest.Run(ctx, args, strings.NewReader(""), output, output)
-		if code != cli.ExitUsage || !strings.Contains(output.String(), "lacks the ZYRE_SECRET_FILE") {
+		if code != cli.ExitUsage || !strings.Contains(output.String(), "although ZYRE_SECRET_FILE secured") {
 			t.Errorf("%s: exit code %d, %s", args, code, output)
 		}
 	})

@@ -47,5 +47,5 @@ func TestALostVariableStopsOnlyAChatThatCannotRestoreIt(t *testing.T) {
 	key := start("--open")
 	t.Setenv("ZYRE_SECRET_FILE", "")
 	check.Equal(t, "the key from the menu", start("--open"), key)
-	wantResult(t, cli.ExitUsage, "lacks the ZYRE_SECRET_FILE", "chat", offHost, "--state", t.TempDir())
+	wantResult(t, cli.ExitUsage, "although ZYRE_SECRET_FILE secured", "chat", offHost, "--state", t.TempDir())
 }

@@ -29,7 +29,9 @@ func (s OpenServer) Refuse(cmd *cobra.Command) error {
 		cmd.PrintErrf("zyre: sudo hides whether you have a roster, and a stranger could %s\n", s.Risk)
 	}
 	hasRoster := os.Getenv(lifecycle.FlagVariables["roster"]) != "" || (DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember())
-	return s.refuse(cmd.Flags(), hasRoster || hiddenBySudo != nil || os.Getenv(lifecycle.FlagVariables["secret-file"]) != "")
+	hasPassphrase := os.Getenv(lifecycle.FlagVariables["secret-file"]) != ""
+	wasSecured := hiddenBySudo != nil || (&SecurityFlags{cmd: cmd}).refuseLost() != nil // The environment may be lost.
+	return s.refuse(cmd.Flags(), hasRoster || hasPassphrase || wasSecured)
 }
 
 // RefuseOpenServer is like OpenServer.Refuse, for a command whose flags select the mesh. --insecure overrides it.

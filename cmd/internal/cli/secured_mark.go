@@ -45,6 +45,14 @@ func (f *SecurityFlags) markSecured() {
 	}
 }
 
+// MarkNewRoster does for a command that has created the roster directory dir what Config does for one that uses it.
+func (f *MeshFlags) MarkNewRoster(dir string) {
+	if !f.isOnHost() {
+		f.security.usedRoster = dir
+		f.security.markSecured()
+	}
+}
+
 func addMark(dir, variable string) error {
 	path := filepath.Join(dir, variable)
 	if disk.Exists(path) {
@@ -103,8 +111,8 @@ func (f *SecurityFlags) refuseLost() error {
 			return isIgnoredAnyway || strings.HasPrefix(name, ".") // The latter is a temporary file.
 		})
 		if len(variables) > 0 {
-			return console.Usagef("%w, because it lacks the %s that secured earlier runs. Cron and sudo do not read your shell's profile.\n"+
-				"Set that for this run too, or pass --insecure to use an open mesh.\n"+
+			return console.Usagef("%w, although %s secured earlier runs. Cron and sudo do not read your shell's profile.\n"+
+				"Give this run the same setting, or pass --insecure to use an open mesh.\n"+
 				"If you no longer secure this mesh, remove the directory %s",
 				ErrLostSecurity, strings.Join(variables, " and "), dir)
 		}

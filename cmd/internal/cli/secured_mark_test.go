@@ -51,7 +51,7 @@ func wantLost(t *testing.T, line, variables string) {
 		return
 	}
 	_, isUsage := errors.AsType[*console.UsageError](err)
-	if !isUsage || !errors.Is(err, ErrLostSecurity) || !strings.Contains(err.Error(), "lacks the "+variables+" that") {
+	if !isUsage || !errors.Is(err, ErrLostSecurity) || !strings.Contains(err.Error(), "although "+variables+" secured") {
 		t.Errorf("%q: got %v, want a usage error that names %s", line, err, variables)
 	}
 }
@@ -109,6 +109,25 @@ func TestWhichRunsAMarkStops(t *testing.T) {
 	check.Equal(t, "--insecure gives up more than the mark", meshFlags(t, "--insecure").HasInsecureFlag(), false)
 	check.Equal(t, "on loopback", meshFlags(t, "--insecure -i lo").HasInsecureFlag(), true)
 	check.Equal(t, "in a secure mesh", meshFlags(t, "--insecure --secret-file s").HasInsecureFlag(), true)
+}
+
+func TestANewRosterLeavesAMark(t *testing.T) {
+	for line, want := range map[string]string{"ZYRE_ROSTER=r": "ZYRE_ROSTER", "ZYRE_ROSTER=r -i lo": "", "--roster r": ""} {
+		t.Run(line, func(t *testing.T) {
+			newAccount(t)
+			t.Run("", func(t *testing.T) { meshFlags(t, line).MarkNewRoster("r") })
+			wantLost(t, "", want)
+		})
+	}
+}
+
+func TestAMarkStopsAServerOutsideTheMesh(t *testing.T) {
+	newAccount(t)
+	refuse := func(address string) error { return OpenServer{Address: address}.Refuse(meshFlags(t, "").security.cmd) }
+	check.NoError(t, refuse(":5670"))
+	check.NoError(t, configure(t, "ZYRE_SECRET_FILE=s"))
+	check.NoError(t, refuse("127.0.0.1:5670"))
+	check.Equal(t, "is refused", refuse(":5670") != nil, true)
 }
 
 func TestTheConfigurationDirectoryCountsIfItLedToARoster(t *testing.T) {

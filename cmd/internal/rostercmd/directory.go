@@ -29,6 +29,7 @@ roster, so keep a backup of the roster directory.`,
 			if err := roster.Init(dir, args[0]); err != nil {
 				return err
 			}
+			flags.MarkNewRoster(dir)
 			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 			out.Linef("%s owns a new mesh. Keep a backup of %s", console.Escape(args[0]), console.Escape(dir))
 			if err := welcome(cmd, out, dir); err != nil {

@@ -245,6 +245,7 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code, serial string) error {
 	if err != nil {
 		return err
 	}
+	flags.MarkNewRoster(dir)
 	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	out.Linef("This host has joined as %s.", withRoles(self.Name, self.Roles))
 	if err := welcome(cmd, out, dir); err != nil {

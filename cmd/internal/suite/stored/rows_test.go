@@ -89,7 +89,7 @@ var keyRows = []*row{
 		policy: trusted, except: results{truncated: notApplicable("the start of a passphrase is a valid passphrase")},
 	},
 	{
-		name: "security mark", scene: markScene, file: ".config/zyre/secured/ZYRE_SECRET_FILE", all: "lacks the ZYRE_SECRET_FILE",
+		name: "security mark", scene: markScene, file: ".config/zyre/secured/ZYRE_SECRET_FILE", all: "although ZYRE_SECRET_FILE secured",
 		policy: trusted, except: results{missing: startsEmpty, truncated: isEmpty, zeroTailed: isEmpty, unreadable: isNeverOpened, dangling: isNeverOpened},
 	},
 

@@ -246,6 +246,7 @@ func TestFirstUseNeedsAllVoters(t *testing.T) {
 		check.Equal(t, "the files of a lease without a record", len(check.Must(filepath.Glob(s.file(0)+".record*"))), 0)
 		wantError(t, s.set(term, "a", 1), "only once all voters have answered; voter "+s.hosts[2].ID().String()+": it is not connected", false)
 		check.Equal(t, "the warnings", s.ann.count("does not store"), 1)
+		check.Equal(t, "those that explain the wait", s.ann.count("transactions wait for this voter"), 1)
 		s.lan.Heal()
 		check.NoError(t, s.set(term, "a", 2))
 		time.Sleep(time.Second)

@@ -28,7 +28,7 @@ const lostCopyText = "its copy is missing or damaged"
 
 // LostText explains why a record cannot be loaded: see Effects.IsLost.
 const LostText = "a quorum of voters has no copy of the record, so its latest writes may be lost: " +
-	"stop all voters, and restore the record or reset it, as the guide to backups describes"
+	"stop all voters and holders, and restore the record or reset it, as the guide to backups describes"
 
 var retryBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: time.Second}
 
@@ -193,7 +193,7 @@ func (h *Holder) Failed(now mono.Time, id zre.ID, trouble string) (fx Effects) {
 	}
 	if !v.isReported && now.Sub(v.since) >= warnAfter {
 		v.isReported = true
-		fx.Troubles = append(fx.Troubles, Trouble{id, trouble})
+		fx.Troubles = append(fx.Troubles, Trouble{id, trouble + h.whyNeeded()})
 	}
 	v.trouble = trouble
 	v.isOpen = false

@@ -58,6 +58,15 @@ func (h *Holder) checkLoss(now mono.Time, fx *Effects) {
 	}
 }
 
+// whyNeeded returns what to add to the trouble of a voter if transactions wait for it although a quorum has answered.
+func (h *Holder) whyNeeded() string {
+	hasQuorum := h.count(func(v *voter) bool { return v.isOpen }) >= h.quorum()
+	if h.isLoaded || !hasQuorum || h.count(h.isFilled) >= h.quorum() {
+		return ""
+	}
+	return "; transactions wait for this voter, because too few of the others have a copy yet"
+}
+
 // source returns the voter from which the record can be loaded now, or nil. That is the newest of a quorum. A voter that
 // is blank or was on another list may lack confirmed writes, so it counts only if all have answered.
 func (h *Holder) source() (newest *voter) {

@@ -12,6 +12,7 @@ import (
 	"io"
 	"reflect"
 	"slices"
+	"sync"
 )
 
 var (
@@ -65,6 +66,8 @@ func checkEmpty(pointer any) error {
 		return nil
 	}
 	switch pointer.(type) {
+	case *sync.Mutex, *sync.RWMutex: // A lock holds no data.
+		return nil
 	case json.Marshaler, json.MarshalerTo, encoding.TextMarshaler, encoding.TextAppender:
 		if own, err := json.Marshal(pointer, options); err != nil || bytes.Equal(own, emptyObject) {
 			return err

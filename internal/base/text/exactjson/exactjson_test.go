@@ -52,6 +52,7 @@ func TestValuesKeepTheirForm(t *testing.T) {
 		"a method that returns {}": []any{&ordered{}, ordered{}},
 		"types with methods":       []any{struct{}{}, big.NewInt(7), netip.MustParseAddr("::1"), &struct{ N big.Int }{*big.NewInt(7)}},
 		"a method beside a mutex":  &locked{Value: []any{big.NewInt(7), struct{}{}}},
+		"an exported mutex":        &struct{ Mu sync.RWMutex }{},
 		"raw JSON":                 json.RawMessage(`{"a": {}}`),
 		"an unexported field":      struct{ A, b any }{struct{}{}, opaque{1}},
 		"a field that is left out": struct {

@@ -179,7 +179,7 @@ linters:
       forbid:
         - {pattern: '^time\.Sleep$', msg: "a test waits for the event itself"}
         - {pattern: '^(os\.Exit|log\.(Fatal|Panic).*)$', msg: a library returns an error}
-        - {pattern: '^os\.(OpenFile|Create|WriteFile|Truncate|MkdirAll|OpenRoot)$', msg: "use disk.OS, which follows no received link"}
+        - {pattern: '^os\.(OpenFile|Create|WriteFile|Truncate|Mkdir|MkdirAll|OpenRoot|Remove|RemoveAll|Rename|Link|Chmod|Chtimes)$', msg: "use disk.OS, which follows no received link"}
         - {pattern: ^panic$, msg: "only for a bug of ours, with \"invariant: …\""}
     funlen: {lines: 70, statements: -1}
     misspell: {ignore-rules: [mosquitto]} # the MQTT broker
@@ -208,11 +208,11 @@ linters:
       # These are not part of a command, implement disk.OS or its guard, or apply the guard's rule themselves.
       - linters: [forbidigo]
         text: received link
-        path: '^(docs|examples|interop|zyretest|cmd/internal/(clitest|suite)|internal/(ci|suite|testing|content/(fileguard|filestore)))/|^internal/base/disk/\w+\.go$|_test\.go'
+        path: '^(docs|examples|interop|zyretest|cmd/internal/(clitest|suite)|internal/(ci|suite|testing|content/(fileguard|filestore)))/|^internal/base/disk/(tempdir/)?\w+\.go$|_test\.go'
       # These only read, or write to /proc, /dev or a private mount.
       - linters: [forbidigo]
         text: received link
-        path: '^cmd/internal/(mirror/read|publish/(boundary|lease_linux)|execute/system_linux|testercmd/apptest/(image|names|sandbox)_linux)\.go$'
+        path: '^cmd/internal/(mirror/read|publish/(boundary|lease_linux)|execute/system_linux|testercmd/apptest/(disk|image|inject|names|sandbox)_linux)\.go$'
       # These programs execute themselves as a helper process, which must take over before main or TestMain.
       - linters: [gochecknoinits]
         path: '^(cmd/internal/(execute/guard_(unix|windows)|testercmd/apptest/sandbox_linux)|beacon/netlink_linux_test)\.go$'

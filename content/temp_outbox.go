@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/content/filestore"
 )
@@ -39,7 +40,7 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 			_ = errors.Join(again.Close(), store.Close())
 			continue
 		}
-		if err := errors.Join(store.Close(), os.RemoveAll(dir)); err != nil {
+		if err := errors.Join(store.Close(), disk.OS.RemoveAll(dir)); err != nil {
 			log.Info("cannot remove the temporary directory of a killed program", "folder", dir, "error", err)
 		}
 	}

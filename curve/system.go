@@ -89,7 +89,7 @@ func (c *Cert) Save(path string) error {
 		return err
 	}
 	if err := writeNew(path, c.AppendPublic(nil), 0o644); err != nil {
-		return errors.Join(err, os.Remove(path+secretSuffix))
+		return errors.Join(err, disk.OS.Remove(path+secretSuffix))
 	}
 	return nil
 }

@@ -107,6 +107,17 @@ func TestNoDerivedNameLeadsThroughAReceivedLink(t *testing.T) {
 	}
 }
 
+func TestAChatDeletesNothingThroughAReceivedLink(t *testing.T) {
+	inbox, private := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, private, "file")
+	check.NoError(t, os.Chtimes(private+"/file", time.Time{}, time.Now().AddDate(-1, 0, 0)))
+	before := hosttest.Tree(t, private)
+	check.NoError(t, os.MkdirAll(inbox+"/tree/open", 0o700))
+	receiveLink(t, inbox, "tree/open/files", private)
+	runBriefly(t, "chat --wait 1s --state "+inbox+"/tree")
+	check.Equal(t, "the files behind the link", hosttest.Tree(t, private), before)
+}
+
 func TestADerivedNameFollowsTheUsersOwnLink(t *testing.T) {
 	inbox, private := t.TempDir(), t.TempDir()
 	receiveLink(t, inbox, "tree/other", private)

@@ -44,7 +44,7 @@ func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir st
 		}}
 		if i > 0 {
 			opt.Inbox = filepath.Join(dir, strconv.Itoa(i))
-			if err := os.Mkdir(opt.Inbox, 0o777); err != nil {
+			if err := disk.OS.Mkdir(opt.Inbox, 0o777); err != nil {
 				return err
 			}
 		}

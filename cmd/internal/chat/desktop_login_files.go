@@ -126,7 +126,7 @@ func (item LoginItem) remove() error {
 	if err != nil {
 		return err
 	}
-	return os.Remove(path)
+	return disk.OS.Remove(path)
 }
 
 // CloseConsole returns false: only Windows opens a console for a login item.

@@ -127,7 +127,7 @@ func removeStaleParts(inbox string) error {
 			continue
 		}
 		if info, statErr := entry.Info(); statErr == nil && time.Since(info.ModTime()) > partLifetime {
-			err = errors.Join(err, os.Remove(filepath.Join(inbox, entry.Name())))
+			err = errors.Join(err, disk.OS.Remove(filepath.Join(inbox, entry.Name())))
 		}
 	}
 	return err

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/base/disk/formats"
 	"github.com/zyremesh/go-zyre/internal/base/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/chat/talk"
@@ -29,7 +29,7 @@ func (a Autostart) setProfile(name string, rooms []string) error {
 	if name != "" || len(rooms) > 0 {
 		return jsonfile.Write(a.State, formats.ChatLogin, 0, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
 	}
-	if err := os.Remove(filepath.Join(a.State, formats.ChatLogin)); !errors.Is(err, fs.ErrNotExist) {
+	if err := disk.OS.Remove(filepath.Join(a.State, formats.ChatLogin)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

@@ -103,15 +103,15 @@ func (p passphraseStore) set(passphrase string) error {
 		_, err = p.current() // fails on a file system that has no private files
 	}
 	if err != nil && !wasUsed { // either file would keep the next chat from starting
-		_ = os.Remove(p.path())
-		_ = os.Remove(p.listPath())
+		_ = disk.OS.Remove(p.path())
+		_ = disk.OS.Remove(p.listPath())
 	}
 	return err
 }
 
 // writeLines atomically replaces a file with one that only the user can read.
 func writeLines(path string, lines ...string) error {
-	_ = os.Chmod(path, 0o600) // Replace keeps the mode of an existing file, and reports other problems
+	_ = disk.OS.Chmod(path, 0o600) // Replace keeps the mode of an existing file, and reports other problems
 	return disk.Replace(disk.OS, path, 0o600, func(w io.Writer) error {
 		_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
 		return err

@@ -72,19 +72,19 @@ func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, e
 	}
 	isProven, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part))
 	if s.talk.IsDeleted(m.Room, m.ID) {
-		_ = os.Remove(filepath.Join(s.dir, part)) // it may not exist
+		_ = disk.OS.Remove(filepath.Join(s.dir, part)) // it may not exist
 		return "", false, errors.New("the message was deleted")
 	}
 	if err != nil {
 		return "", false, err
 	}
-	_ = os.Chtimes(filepath.Join(s.dir, part), time.Time{}, m.File.ModTime()) // some file systems cannot set it
+	_ = disk.OS.Chtimes(filepath.Join(s.dir, part), time.Time{}, m.File.ModTime()) // some file systems cannot set it
 	target, err := name()
 	if err == nil {
 		saved, err = s.place(part, target)
 	}
 	if err != nil {
-		return "", false, errors.Join(err, os.Remove(filepath.Join(s.dir, part)))
+		return "", false, errors.Join(err, disk.OS.Remove(filepath.Join(s.dir, part)))
 	}
 	return saved, isProven, nil
 }

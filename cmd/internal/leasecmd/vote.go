@@ -63,7 +63,7 @@ permission is restored.`,
 				}
 				defer func() {
 					if !hasStarted && !exists(idFile) { // The flags were invalid.
-						_ = os.Remove(file)
+						_ = disk.OS.Remove(file)
 					}
 				}()
 			}

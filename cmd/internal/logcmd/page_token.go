@@ -94,7 +94,7 @@ func loadOrCreateToken(file string, log *slog.Logger) (pageToken, error) {
 	switch {
 	case isDamaged || errors.Is(err, textfile.ErrMode):
 		log.Warn("replacing the live page's token, because its file is damaged or open to other users", "file", file)
-		if err := os.Remove(file); err != nil {
+		if err := disk.OS.Remove(file); err != nil {
 			return pageToken{}, disk.Explain(file, err)
 		}
 	case !errors.Is(err, fs.ErrNotExist):
@@ -106,7 +106,7 @@ func loadOrCreateToken(file string, log *slog.Logger) (pageToken, error) {
 	}
 	token, err = loadToken(file)
 	if errors.Is(err, textfile.ErrMode) { // The file system has no permissions.
-		err = errors.Join(err, os.Remove(file))
+		err = errors.Join(err, disk.OS.Remove(file))
 	}
 	return token, err
 }

@@ -70,7 +70,7 @@ func (t *Tracker) setFiles(files []engine.File) {
 		return
 	}
 	if t.stored.path != "" && !t.stored.hasTurns {
-		_ = os.Remove(t.stored.path) // it may not exist
+		_ = disk.OS.Remove(t.stored.path) // it may not exist
 	}
 	_ = t.stored.lock.Close() // it may be nil, and was not written
 	t.stored = progressFile{files: files, hasFailed: t.stored.hasFailed}
@@ -241,7 +241,7 @@ func makeRoom(dir string) error {
 	}
 	if len(files) >= maxProgressFiles {
 		oldest := slices.MinFunc(files, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
-		_ = os.Remove(filepath.Join(dir, oldest.Name())) // another publisher may have removed it
+		_ = disk.OS.Remove(filepath.Join(dir, oldest.Name())) // another publisher may have removed it
 	}
 	return disk.MkdirAll(dir, 0o700)
 }

@@ -36,7 +36,7 @@ func (t *Tracker) lockRollOut(path, progressPath string) (err error) {
 	t.stored.lock, err = disk.LockBeside(path)
 	if !errors.Is(err, disk.ErrInUse) { // saveProgress reports an unusable disk
 		t.stored.resumePath = path + resumeSuffix
-		_ = os.Remove(t.stored.resumePath) // a request to an earlier process must not undo a later stop
+		_ = disk.OS.Remove(t.stored.resumePath) // a request to an earlier process must not undo a later stop
 		return nil
 	}
 	progress, err := readProgress(progressPath)
@@ -60,7 +60,7 @@ func (t *Tracker) askToResume(path string) error {
 			break
 		}
 	}
-	if errors.Is(os.Remove(path), os.ErrNotExist) {
+	if errors.Is(disk.OS.Remove(path), os.ErrNotExist) {
 		return ErrHandedOver
 	}
 	return errRollingOut
@@ -68,7 +68,7 @@ func (t *Tracker) askToResume(path string) error {
 
 // acceptResume ends a stopped offer with ErrResume if another process has asked for that. The caller must hold t.storing.
 func (t *Tracker) acceptResume() {
-	if _, isStopped := t.Batch(); isStopped && t.plan.Stay && t.stored.resumePath != "" && os.Remove(t.stored.resumePath) == nil {
+	if _, isStopped := t.Batch(); isStopped && t.plan.Stay && t.stored.resumePath != "" && disk.OS.Remove(t.stored.resumePath) == nil {
 		t.stored.err = ErrResume
 	}
 }

@@ -119,7 +119,7 @@ func (r keyringFile) revokeIn(path string, is func(curve.Listed) bool, remove bo
 	case len(revoked) == 0:
 		return nil, nil
 	case left == 0 && remove:
-		err = os.Remove(path)
+		err = disk.OS.Remove(path)
 	default:
 		err = writeLines(path, after)
 	}

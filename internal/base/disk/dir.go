@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 )
 
 // A Dir resolves file names. It is either an *os.Root or [OS].
@@ -81,6 +82,34 @@ func (paths) Remove(name string) error {
 		return err
 	}
 	return os.Remove(name)
+}
+
+func (paths) RemoveAll(name string) error {
+	if err := checkParent(name); err != nil {
+		return err
+	}
+	return os.RemoveAll(name)
+}
+
+func (paths) Link(from, to string) error {
+	if err := checkParent(to); err != nil {
+		return err
+	}
+	return os.Link(from, to)
+}
+
+func (paths) Chmod(name string, mode fs.FileMode) error {
+	if err := checkPath(name); err != nil {
+		return err
+	}
+	return os.Chmod(name, mode)
+}
+
+func (paths) Chtimes(name string, accessed, modified time.Time) error {
+	if err := checkPath(name); err != nil {
+		return err
+	}
+	return os.Chtimes(name, accessed, modified)
 }
 
 // OpenFile is like os.OpenFile for a program's state. A file that root creates belongs to the owner of its

@@ -109,7 +109,7 @@ func (s *Store) ReserveOutside(d *Download, path string) (release func(), err er
 func (s *Store) Commit(d *Download) error { return s.commit(d.space.path, d.File) }
 
 // Discard deletes what has been downloaded so far.
-func (d *Download) Discard() error { return os.Remove(d.space.path) }
+func (d *Download) Discard() error { return disk.OS.Remove(d.space.path) }
 
 // CopyFrom completes a download from a local file.
 func (d *Download) CopyFrom(ctx context.Context, saved *os.File) error {

@@ -25,8 +25,8 @@ func (s *Store) Import(from *Store, f model.File) error {
 		return err
 	}
 	path := s.Path(f.SHA256)
-	_ = os.Chtimes(file.Name(), time.Time{}, time.Now()) // starts the orphanGrace of a link
-	if os.Link(file.Name(), path) == nil {
+	_ = disk.OS.Chtimes(file.Name(), time.Time{}, time.Now()) // starts the orphanGrace of a link
+	if disk.OS.Link(file.Name(), path) == nil {
 		return disk.FlushName(path)
 	}
 	return disk.Save(path, 0o600, func(w io.Writer) error {

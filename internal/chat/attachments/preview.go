@@ -50,9 +50,9 @@ func (s *Store) savePreview(name string, preview []byte) error {
 	}
 	defer space.release()
 	if err := disk.OS.WriteFile(space.path, preview, 0o600); err != nil {
-		return errors.Join(err, os.Remove(space.path))
+		return errors.Join(err, disk.OS.Remove(space.path))
 	}
-	return os.Rename(space.path, s.Path(name))
+	return disk.OS.Rename(space.path, s.Path(name))
 }
 
 // MakePreview decodes a stored attachment.

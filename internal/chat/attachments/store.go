@@ -153,16 +153,16 @@ func (s *Store) Has(ctx context.Context, want model.File) bool {
 // commit moves a file whose digest the caller has computed into the store.
 func (s *Store) commit(from string, file model.File) error {
 	// The modification time orders evictions, and starts the grace period of an unreferenced file.
-	if err := os.Chtimes(from, time.Time{}, time.Now()); err != nil {
+	if err := disk.OS.Chtimes(from, time.Time{}, time.Now()); err != nil {
 		return err
 	}
 	path := s.Path(file.SHA256)
-	if err := os.Rename(from, path); err != nil {
+	if err := disk.OS.Rename(from, path); err != nil {
 		// Windows cannot replace an open file, which is harmless if that file has the same content.
 		if !s.Has(context.Background(), file) {
 			return err
 		}
-		return os.Remove(from)
+		return disk.OS.Remove(from)
 	}
 	info, err := os.Stat(path)
 	if err := errors.Join(err, disk.FlushName(path)); err != nil {
@@ -181,7 +181,7 @@ func (s *Store) remove(name string) bool {
 	delete(s.verified, name)
 	delete(s.pinned, name)
 	s.mu.Unlock()
-	return os.Remove(s.Path(name)) == nil
+	return disk.OS.Remove(s.Path(name)) == nil
 }
 
 // Close discards staged files, and removes a temporary store.
@@ -224,7 +224,7 @@ func (s *Store) Exists(name string) bool {
 
 // copyOut replaces path with a copy of content, and removes it again if that fails.
 func (s *Store) copyOut(content io.Reader, size int64, path string) error {
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := disk.OS.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	space, err := s.reserve(&reservation{path: path, size: size})
@@ -238,7 +238,7 @@ func (s *Store) copyOut(content io.Reader, size int64, path string) error {
 	}
 	_, err = io.Copy(reservedWriter{space, file, io.Discard}, content)
 	if err := cmp.Or(err, file.Sync(), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
+		return errors.Join(err, disk.OS.Remove(path))
 	}
 	return nil
 }
@@ -263,7 +263,7 @@ func (s *Store) Pin(f model.File) (string, error) {
 	if _, err := os.Stat(path); err != nil {
 		return "", fmt.Errorf("the attachment is no longer stored: %w", err)
 	}
-	_ = os.Chtimes(path, time.Time{}, f.ModTime()) // some file systems cannot set it
+	_ = disk.OS.Chtimes(path, time.Time{}, f.ModTime()) // some file systems cannot set it
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.pinnedBytes()-s.pinned[f.SHA256]+f.Size > s.quota {

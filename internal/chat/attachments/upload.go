@@ -301,7 +301,7 @@ func (u *Upload) Discard() {
 		}
 	}
 	store.mu.Unlock()
-	_ = os.Remove(u.space.path) // if that fails, prune deletes it later
+	_ = disk.OS.Remove(u.space.path) // if that fails, prune deletes it later
 	u.space.release()
 }
 

@@ -260,7 +260,7 @@ func (h *Store) saveSegment(mu sync.Locker, dir string, s *segment) (err error) 
 			text = append(append(text, model.Encode(l)...), '\n')
 		}
 		err = disk.SaveBytes(path, 0o600, text)
-	} else if err = os.Remove(path); err == nil || errors.Is(err, fs.ErrNotExist) {
+	} else if err = disk.OS.Remove(path); err == nil || errors.Is(err, fs.ErrNotExist) {
 		err = disk.FlushDir(dir)
 	}
 

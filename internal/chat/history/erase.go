@@ -101,7 +101,7 @@ func removeAll(dir string, matches func(name string) bool) error {
 	}
 	for _, f := range files {
 		if matches(f.Name()) {
-			err = errors.Join(err, os.Remove(filepath.Join(dir, f.Name())))
+			err = errors.Join(err, disk.OS.Remove(filepath.Join(dir, f.Name())))
 		}
 	}
 	return err

@@ -12,12 +12,12 @@ import (
 	"io/fs"
 	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 	"github.com/zyremesh/go-zyre/internal/chat/model"
 	"github.com/zyremesh/go-zyre/internal/chat/people"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -245,7 +245,7 @@ func (c *Chat) yieldToClone() error {
 		return fmt.Errorf("%s: delete the --id-file and %s, and start again", cloneFound, filepath.Join(c.state.dir, identityFile))
 	}
 	for _, name := range []string{boxFile + "-wal", boxFile, identityFile} {
-		if err := os.Remove(filepath.Join(c.state.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := disk.OS.Remove(filepath.Join(c.state.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: %w: delete that file, and start again", cloneFound, err)
 		}
 	}

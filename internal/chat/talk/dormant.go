@@ -91,7 +91,7 @@ func (d *dormant) removeBox() error {
 	files, err := os.ReadDir(d.dir.Path)
 	for _, f := range files {
 		if strings.HasPrefix(f.Name(), boxFile) {
-			err = errors.Join(err, os.Remove(filepath.Join(d.dir.Path, f.Name())))
+			err = errors.Join(err, disk.OS.Remove(filepath.Join(d.dir.Path, f.Name())))
 		}
 	}
 	return err

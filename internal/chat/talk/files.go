@@ -48,14 +48,14 @@ func restoreLinkedFiles(stateDir string, h *history.Store) error {
 		if err == nil || len(h.WithFile(link.Name())) == 0 {
 			continue
 		}
-		if err := os.Rename(filepath.Join(linkDir, link.Name()), path); err != nil {
+		if err := disk.OS.Rename(filepath.Join(linkDir, link.Name()), path); err != nil {
 			return err
 		}
 	}
 	if err := disk.FlushDir(dir); err != nil {
 		return err
 	}
-	return os.RemoveAll(linkDir)
+	return disk.OS.RemoveAll(linkDir)
 }
 
 // fileRanks returns the rank of every file that a message refers to, by digest.

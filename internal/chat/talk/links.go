@@ -52,7 +52,7 @@ func removeStoredLinks(dir string) error {
 		return err
 	}
 	defer lock.Close()
-	_ = os.Remove(filepath.Join(dir, LinkFile)) // the devices must go even if this fails
+	_ = disk.OS.Remove(filepath.Join(dir, LinkFile)) // the devices must go even if this fails
 	path := filepath.Join(dir, profileFile)
 	info, statErr := os.Stat(path)
 	p, err := jsonfile.Read[profile](dir, profileFile, stateVersion, nil)
@@ -68,7 +68,7 @@ func removeStoredLinks(dir string) error {
 	if err := jsonfile.Write(dir, profileFile, stateVersion, p); err != nil {
 		return err
 	}
-	return os.Chtimes(path, time.Time{}, info.ModTime()) // it shows when the mesh was last used
+	return disk.OS.Chtimes(path, time.Time{}, info.ModTime()) // it shows when the mesh was last used
 }
 
 // HasSwitched reports whether RememberPassphrase has found a switch.
@@ -92,7 +92,7 @@ func (c *Chat) RemoveEndedLinks() error {
 		return nil
 	}
 	c.lockOutDevices()
-	err := os.Remove(filepath.Join(c.Dir(), LinkFile))
+	err := disk.OS.Remove(filepath.Join(c.Dir(), LinkFile))
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
 		err = c.Save()
 	}

@@ -160,7 +160,7 @@ func (f *File) copyAside() (string, error) {
 		err = sqlitefile.Exec(path, "PRAGMA journal_mode = WAL", "synchronous(FULL)", "fullfsync(1)") // also flushes the copy
 	}
 	if err != nil {
-		return "", errors.Join(fmt.Errorf("cannot save a copy: %w", err), os.Remove(path))
+		return "", errors.Join(fmt.Errorf("cannot save a copy: %w", err), disk.OS.Remove(path))
 	}
 	return path, nil
 }
@@ -172,7 +172,7 @@ func (f *File) checkTurn() error {
 		return f.completeMoved()
 	}
 	if f.spare.path != "" {
-		_ = os.Remove(f.spare.path) // The user may have moved or removed it.
+		_ = disk.OS.Remove(f.spare.path) // The user may have moved or removed it.
 	}
 	f.spare = spare{}
 	f.triedSpare.Store(false)

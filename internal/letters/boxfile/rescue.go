@@ -149,14 +149,14 @@ func finishRescue(path string) error {
 	rescued := filepath.Join(path+formats.RescueSuffix, rescuedName)
 	_, err := disk.OS.Lstat(rescued)
 	if errors.Is(err, fs.ErrNotExist) {
-		_ = os.RemoveAll(path + formats.RescueSuffix) // If it remains, opening the box fails.
+		_ = disk.OS.RemoveAll(path + formats.RescueSuffix) // If it remains, opening the box fails.
 		return nil
 	}
 	if err == nil {
 		_, err = disk.SetAside(disk.OS, path)
 	}
 	if err == nil || errors.Is(err, fs.ErrNotExist) { // An earlier attempt may have set it aside.
-		err = os.Rename(rescued, path)
+		err = disk.OS.Rename(rescued, path)
 	}
 	if err != nil {
 		return disk.Explain(path, err)
@@ -164,7 +164,7 @@ func finishRescue(path string) error {
 	if err := disk.FlushName(path); err != nil {
 		return err
 	}
-	return os.RemoveAll(path + formats.RescueSuffix)
+	return disk.OS.RemoveAll(path + formats.RescueSuffix)
 }
 
 // neededSize returns the size that a database must have according to its rollback journal or write-ahead

@@ -91,7 +91,7 @@ func (f *File) report(err error) {
 // noteTrouble writes a new error file, so that it never follows a link. It ignores failures, because the
 // error is also logged.
 func (f *File) noteTrouble(why error) {
-	_ = os.Remove(f.path + troubleSuffix)
+	_ = disk.OS.Remove(f.path + troubleSuffix)
 	if file, err := disk.OpenFile(disk.OS, f.path+troubleSuffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
 		_, _ = file.WriteString(why.Error())
 		_ = file.Close()
@@ -106,7 +106,7 @@ func (t *Tx) changes() (n int64) {
 
 // endTrouble records that a write has succeeded.
 func (f *File) endTrouble() {
-	_ = os.Remove(f.path + troubleSuffix) // The user may have removed it.
+	_ = disk.OS.Remove(f.path + troubleSuffix) // The user may have removed it.
 	f.troubled.Store(false)
 }
 

@@ -72,7 +72,7 @@ func salvage(path string) error {
 		return err
 	}
 	rescued := filepath.Join(dir, rescuedName)
-	return cmp.Or(os.Rename(fresh, rescued), disk.FlushName(rescued), disk.FlushName(dir))
+	return cmp.Or(disk.OS.Rename(fresh, rescued), disk.FlushName(rescued), disk.FlushName(dir))
 }
 
 // ok reports whether err is nil, and records it unless damage explains it.
@@ -130,7 +130,7 @@ func copyFile(path, to, suffix string, filler byte) error {
 	}
 	defer func() { _ = file.Close() }() // It was only read.
 	// The copy stays this user's, because the owner of the directory may not be allowed to read the original.
-	_ = os.Remove(to + suffix) // If it remains, it cannot be created.
+	_ = disk.OS.Remove(to + suffix) // If it remains, it cannot be created.
 	copied, err := disk.OS.OpenFile(to+suffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err

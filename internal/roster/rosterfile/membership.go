@@ -69,7 +69,7 @@ func (d Dir) PrepareWith(fresh *curve.Cert) (cert *curve.Cert, err error) {
 	if err := disk.MkdirAll(string(d), 0o700); err != nil {
 		return nil, err
 	}
-	_ = os.Chmod(string(d), 0o700) // some file systems have no modes; the secret files are checked separately
+	_ = disk.OS.Chmod(string(d), 0o700) // some file systems have no modes; the secret files are checked separately
 	err = d.locked(ownerLockTimeout, func() error {
 		if cert, err = d.loadCert(); !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -184,16 +184,16 @@ func (d Dir) Leave() error {
 	if err := d.locked(ownerLockTimeout, func() error { return d.remove(allFiles[:last]...) }); err != nil {
 		return err
 	}
-	os.Remove(d.path(lockFile))
+	_ = disk.OS.Remove(d.path(lockFile)) // It does no harm if it remains.
 	if info, err := os.Lstat(string(d)); err == nil && info.IsDir() {
-		os.Remove(string(d))
+		_ = disk.OS.Remove(string(d)) // It does no harm if it remains.
 	}
 	return nil
 }
 
 func (d Dir) remove(files ...string) error {
 	for _, file := range files {
-		if err := os.Remove(d.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := disk.OS.Remove(d.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

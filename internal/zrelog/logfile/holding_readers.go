@@ -74,7 +74,7 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 // renewStamp recreates the file rather than touching it, so that it never follows a symlink planted
 // by another user. If that fails, the downtime after a kill is counted from the last stored record.
 func (h *sharedHolder) renewStamp() {
-	_ = os.Remove(h.stamp)
+	_ = disk.OS.Remove(h.stamp)
 	if f, err := disk.OS.OpenFile(h.stamp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
 		_ = f.Close() // nothing was written
 	}
@@ -100,7 +100,7 @@ func (h *sharedHolder) Close() error {
 	_ = h.readers.Close() // nothing was written
 	h.serving.Wait()
 	err := h.holdingStore.Close()
-	_ = os.Remove(h.stamp) // It does not exist if nothing was batched.
+	_ = disk.OS.Remove(h.stamp) // It does not exist if nothing was batched.
 	return err
 }
 

@@ -52,7 +52,7 @@ func Rotate(ctx context.Context, db, to string, log *slog.Logger) (err error) {
 		return disk.Explain(request, err)
 	}
 	defer func() {
-		if failed := os.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
+		if failed := disk.OS.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
 			err = errors.Join(err, failed)
 		}
 	}()
@@ -112,7 +112,7 @@ func moveClosedLog(ctx context.Context, db, to string) error {
 	if err := checkNewName(db, to); err != nil { // a file may have appeared during the wait
 		return err
 	}
-	if err := os.Rename(db, to); err != nil {
+	if err := disk.OS.Rename(db, to); err != nil {
 		return disk.Explain(to, err)
 	}
 	return errors.Join(disk.FlushDir(filepath.Dir(to)), disk.FlushDir(filepath.Dir(db)))

@@ -104,7 +104,7 @@ func (s *Spool) Release() {
 	}
 	_ = s.file.Close() // It is not flushed anyway.
 	if s.size == 0 {
-		_ = os.Remove(s.file.Name()) // An empty spool does no harm.
+		_ = disk.OS.Remove(s.file.Name()) // An empty spool does no harm.
 	}
 }
 

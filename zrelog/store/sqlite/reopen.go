@@ -83,7 +83,7 @@ func setAside(path string, log *slog.Logger) error {
 	}
 	path = resolved(path)
 	aside := path + time.Now().UTC().Format("-20060102T150405.000-wal")
-	if err := os.Rename(path+"-wal", aside); err != nil {
+	if err := disk.OS.Rename(path+"-wal", aside); err != nil {
 		return err
 	}
 	log.Warn("the log was moved and its collector was killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)

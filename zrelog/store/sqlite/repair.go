@@ -95,7 +95,7 @@ func (s *Store) readCopy(ctx context.Context) error {
 	}
 	path := filepath.Join(dir, "log")
 	if err := salvage(ctx, s.path, s.readFlags, path, s.opt.Logger); err != nil {
-		return errors.Join(err, os.RemoveAll(dir))
+		return errors.Join(err, disk.OS.RemoveAll(dir))
 	}
 	s.reading.Lock()
 	defer s.reading.Unlock()
@@ -112,7 +112,7 @@ func rebuild(ctx context.Context, path string, log *slog.Logger, before, after f
 	}
 	dir := resolved(path) + formats.RescueSuffix
 	draft := filepath.Join(dir, "new")
-	err = os.RemoveAll(dir)
+	err = disk.OS.RemoveAll(dir)
 	if err == nil {
 		err = disk.Mkdir(disk.OS, dir, 0o700)
 	}
@@ -125,7 +125,7 @@ func rebuild(ctx context.Context, path string, log *slog.Logger, before, after f
 	if err == nil {
 		before()
 		defer after()
-		err = cmp.Or(os.Rename(draft, filepath.Join(dir, completeName)), disk.FlushName(draft))
+		err = cmp.Or(disk.OS.Rename(draft, filepath.Join(dir, completeName)), disk.FlushName(draft))
 	}
 	finishErr := finishRebuild(path, log) // It also deletes the draft of a failed rebuild.
 	return cmp.Or(err, finishErr)
@@ -139,14 +139,14 @@ func finishRebuild(path string, log *slog.Logger) error {
 	if _, err := disk.OS.Lstat(complete); err == nil {
 		aside, err := disk.SetAside(disk.OS, path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The old log stays in use, which outdates the new one.
-			return errors.Join(err, os.RemoveAll(dir))
+			return errors.Join(err, disk.OS.RemoveAll(dir))
 		}
-		if err := cmp.Or(os.Rename(complete, path), disk.FlushName(path)); err != nil {
+		if err := cmp.Or(disk.OS.Rename(complete, path), disk.FlushName(path)); err != nil {
 			return err
 		}
 		log.Warn("the log was damaged, and has been rebuilt from its intact records: you can delete the copy",
 			"file", path, "copy", cmp.Or(aside, path+disk.AsideSuffix))
 	}
-	_ = os.RemoveAll(dir) // If it remains, the next attempt removes it.
+	_ = disk.OS.RemoveAll(dir) // If it remains, the next attempt removes it.
 	return nil
 }

@@ -199,7 +199,7 @@ func (s *Store) Close() error {
 		if s.opt.ReadOnly && disk.StoreMoved(s.path, s.opened) {
 			s.opt.Logger.Warn("the log was moved or rebuilt while it was read, so its newest records may be missing", "file", s.path)
 		}
-		err = errors.Join(s.read.Close(), os.RemoveAll(s.copyDir))
+		err = errors.Join(s.read.Close(), disk.OS.RemoveAll(s.copyDir))
 	}
 	if s.w != nil {
 		s.freeReserve()                     // for the last checkpoint

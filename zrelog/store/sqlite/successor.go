@@ -71,7 +71,7 @@ func createWithAccess(path string, want disk.Access) error {
 		err = fmt.Errorf("%s: the new log cannot be given to the owner of the old one", path)
 	}
 	if err = errors.Join(err, file.Close()); err != nil {
-		_ = os.Remove(path) // The collector creates its own.
+		_ = disk.OS.Remove(path) // The collector creates its own.
 	}
 	return err
 }

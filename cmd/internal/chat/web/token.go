@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -62,7 +61,7 @@ func (s *Server) RenewLink() error {
 	}
 	path := filepath.Join(s.chat.Dir(), talk.LinkFile)
 	if err := disk.SaveBytes(path, 0o600, []byte(s.token+"\n")); err != nil {
-		_ = os.Remove(path) // so that the old link stays invalid on a full disk
+		_ = disk.OS.Remove(path) // so that the old link stays invalid on a full disk
 		return fmt.Errorf("cannot save the link for guests, so it works only until this chat exits: %w", err)
 	}
 	return nil

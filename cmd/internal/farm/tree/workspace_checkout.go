@@ -78,7 +78,7 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 // is using it. The caller must hold the workspace lock.
 func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout, error) {
 	dir := filepath.Join(w.dir, name)
-	_ = os.Chmod(dir, 0o700) // A job may have changed the mode. A real problem surfaces below.
+	_ = disk.OS.Chmod(dir, 0o700) // A job may have changed the mode. A real problem surfaces below.
 	diskHasSpace, err := w.evictForDisk(name, treeSize-diskUsage(filepath.Join(dir, treeDir, dirName))+spareBytes)
 	if err != nil {
 		return nil, err
@@ -142,10 +142,10 @@ func (c *Checkout) removePart(part string) error {
 // ensureDir makes sure that dir is a real directory. A job may have replaced it with a link.
 func ensureDir(dir string) error {
 	if info, err := os.Lstat(dir); err == nil && info.IsDir() {
-		return os.Chmod(dir, 0o755)
+		return disk.OS.Chmod(dir, 0o755)
 	}
-	_ = os.Remove(dir) // If this fails, so does Mkdir.
-	return os.Mkdir(dir, 0o755)
+	_ = disk.OS.Remove(dir) // If this fails, so does Mkdir.
+	return disk.OS.Mkdir(dir, 0o755)
 }
 
 func (c *Checkout) writeSize(size int64) error {
@@ -199,7 +199,7 @@ func (c *Checkout) enforceQuota(size int64) error {
 
 // Release unlocks the checkout, and removes it if it exceeds its quota.
 func (c *Checkout) Release() error {
-	_ = os.Chmod(c.path(""), 0o700) // A job may have made it unreadable, which would hide it from the quota.
+	_ = disk.OS.Chmod(c.path(""), 0o700) // A job may have made it unreadable, which would hide it from the quota.
 	size := c.size()
 	defer c.lock.Close() // even if the workspace lock fails
 	return c.workspace.withLock(context.Background(), func() error {

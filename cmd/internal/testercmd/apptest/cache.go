@@ -32,6 +32,6 @@ func prune(dir, pattern string, keep int) {
 	}
 	slices.SortFunc(found, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	for _, old := range found[min(len(found), keep):] {
-		_ = os.RemoveAll(filepath.Join(dir, old.Name()))
+		_ = disk.OS.RemoveAll(filepath.Join(dir, old.Name()))
 	}
 }

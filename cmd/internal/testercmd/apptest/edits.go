@@ -72,7 +72,7 @@ func openWriteLog(dir string) (*writeLog, error) {
 	log.path = path
 	log.current, err = scanFiles(dir)
 	if err != nil {
-		_ = os.Remove(path) // It would miss what the next run writes.
+		_ = disk.OS.Remove(path) // It would miss what the next run writes.
 		return nil, err
 	}
 	for name, now := range log.current {
@@ -219,7 +219,7 @@ func clearPath(dir, name string) error {
 	if info, err := os.Lstat(path); hasMore && err == nil && info.IsDir() {
 		return clearPath(path, rest)
 	}
-	return os.RemoveAll(path)
+	return disk.OS.RemoveAll(path)
 }
 
 // listPaths returns the first few paths for a message.

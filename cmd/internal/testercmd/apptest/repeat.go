@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/base/disk"
 )
 
 // FromEmpty is the value of Config.From for a test that starts without any files.
@@ -85,7 +87,7 @@ func newSibling(dir string) (string, error) {
 	}
 	for number := 2; ; number++ {
 		sibling := fmt.Sprintf("%s.%d", dir, number)
-		if err := os.Mkdir(sibling, info.Mode().Perm()); !errors.Is(err, fs.ErrExist) {
+		if err := disk.OS.Mkdir(sibling, info.Mode().Perm()); !errors.Is(err, fs.ErrExist) {
 			return sibling, err
 		}
 	}
@@ -111,7 +113,7 @@ func saveSnapshot(ctx context.Context, dir string) (string, error) {
 	}
 	snapshot := filepath.Join(outer, "files")
 	if err := copyFiles(ctx, snapshot, dir+"/."); err != nil {
-		return "", errors.Join(err, os.RemoveAll(outer))
+		return "", errors.Join(err, disk.OS.RemoveAll(outer))
 	}
 	prune(snapshots, snapshotPrefix+"*", maxSnapshots)
 	return snapshot, nil

@@ -61,7 +61,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 		if temporary, err = os.MkdirTemp("", "zyre-app-"); err != nil {
 			return nil, err
 		}
-		defer func() { err = errors.Join(err, os.RemoveAll(temporary)) }()
+		defer func() { err = errors.Join(err, disk.OS.RemoveAll(temporary)) }()
 		dir = temporary
 	}
 	request, err := prepare(cfg, dir)

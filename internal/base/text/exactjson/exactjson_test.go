@@ -49,7 +49,7 @@ func TestValuesKeepTheirForm(t *testing.T) {
 		"a struct of no size":      struct{ _ [0]func() }{},
 		"omitted fields":           []any{inner{}, optional{}, optional{&inner{}}, struct{ Label }{}},
 		"an embedded mutex":        &locked{Value: struct{}{}},
-		"a method that returns {}": []any{&ordered{}, ordered{}},
+		"a method that returns {}": []any{&ordered{}, ordered{keys: []string{}}},
 		"types with methods":       []any{struct{}{}, big.NewInt(7), netip.MustParseAddr("::1"), &struct{ N big.Int }{*big.NewInt(7)}},
 		"a method beside a mutex":  &locked{Value: []any{big.NewInt(7), struct{}{}}},
 		"an exported mutex":        &struct{ Mu sync.RWMutex }{},
@@ -59,7 +59,7 @@ func TestValuesKeepTheirForm(t *testing.T) {
 			A opaque `json:"-"`
 		}{opaque{1}},
 		"an option without effect": struct {
-			A []int `json:"a,omitempty,string"`
+			A []int `json:"a,omitempty,string"` //nolint:staticcheck // Programs have such tags.
 		}{},
 	} {
 		want, _ := json.Marshal(v)

@@ -33,9 +33,7 @@ that file instead, pass --follow-links.
 
 With --stay, publish keeps running, serves later receivers, and sends your
 edits, deletions, and renames inside a directory. It sends no new files, unless
-you add --mirror. A rename withdraws a file that is an argument, that leaves its
-directory, or that goes to a receiver with an install command. Stopping publish
-does not withdraw a file.
+you add --mirror. Deleting a file withdraws it, but stopping publish does not.
 
 --mirror implies --archive, and also deletes your unmodified copies of the files
 that the directories lack. Only one mirror feeds a directory, so another one

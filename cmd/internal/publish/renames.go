@@ -112,6 +112,7 @@ func (r *renames) noteUnlinked(names []string) {
 	for _, name := range names {
 		if f := r.files[name]; f != nil && f.name == name {
 			f.wasUnlinked = true
+			r.isAwaited = r.isAwaited || f.fate == kept // The report has arrived after the listings.
 		}
 	}
 }

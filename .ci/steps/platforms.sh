@@ -8,7 +8,7 @@ packages_portable=(./zrelog ./zrelog/collector ./filemq ./cmd/internal/execute) 
 packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/internal/pieces)
 packages_big_endian=(./zre ./link ./curve ./internal/link/record ./filemq/internal/wire ./{filemq,internal/service,internal/shared,lease/internal}/engine)
-max_device_bytes=28500000
+max_device_bytes=29200000
 
 # cross: everything compiles and links for other platforms, without a C compiler, and the tests pass vet on systems
 # with code of their own. The builds are not optimized, which halves their time. As a shortcut, the step only

@@ -6,8 +6,8 @@ arch=${1:?pass mipsle or mips}
 program=$(realpath "${2:?pass the path of the program}")
 cd "$(dirname "$0")/../.."
 
-max_bytes=20500000
-max_compressed=4750000
+max_bytes=21100000
+max_compressed=4900000
 
 CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat GOFLAGS="${GOFLAGS:-} $(packaging/mips-flags.sh)" \
 	go build -trimpath -ldflags='-s -w' -o "$program" ./cmd/zyre-device

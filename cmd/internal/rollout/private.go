@@ -89,7 +89,8 @@ func (r *Receiver) inventoryFor(l engine.Listing, v viewer) Inventory {
 	policy := hooks.Guard(r.node).Policy()
 	mayKnow := func(f engine.File, privacy engine.Privacy) bool {
 		isOwn := privacy == v.own && v.own != ""
-		return r.command != nil || privacy == engine.Public || isOwn || seesPrivate(policy, v.key, f.Name)
+		isForAll := r.command != nil || privacy == engine.Public // A receiver with a command has no private files.
+		return isForAll || isOwn || seesPrivate(policy, v.key, f.Name)
 	}
 	all := Inventory{HasUnlisted: l.HasUnlisted}
 	for _, item := range l.Arriving {

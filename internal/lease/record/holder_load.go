@@ -81,7 +81,9 @@ func (h *Holder) source() (newest *voter) {
 		if !v.isOpen {
 			continue
 		}
-		if newest == nil || v.version.Compare(newest.version) > 0 || (v.version == newest.version && v.id == h.self) {
+		isNewer := newest == nil || v.version.Compare(newest.version) > 0
+		isLocal := v.id == h.self // Reading it needs no network.
+		if isNewer || (isLocal && v.version == newest.version) {
 			newest = v
 		}
 	}
